@@ -45,7 +45,7 @@ enum domain_event {
 	DOMAIN_EV_LOADED,	/* target: everything is here, the vCPUs still stand */
 	DOMAIN_EV_SENT,		/* source: completed, stands still */
 	DOMAIN_EV_FAILED,	/* source: the migration failed or was cancelled and the guest RUNS here again (state says so);
-				   target: the stream broke: only abort_in is left. @why says what */
+				   target: the stream broke: only kill is left. @why says what */
 	DOMAIN_EV_READY,	/* the guest says that it is ready, or no more: see domain_info */
 	/* an image has nearly filled its device, or the guest stands for want of space: see fills in domain_info */
 	DOMAIN_EV_FILLS,
@@ -166,8 +166,6 @@ struct driver_ops {
 	int (*cancel_send)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
 	/* Target, LOADED: runs it. Only after the hand-over is committed. */
 	int (*activate)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
-	/* Target, before activate: ends it. As kill. */
-	int (*abort_in)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
 	/* Source, SENT: runs it again. Only after a committed cancel. From SENDING it is cancel_send. */
 	int (*resume_source)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
 

@@ -345,7 +345,6 @@ static const struct driver_ops qemu_ops = {
 	.send = qemu_send,
 	.cancel_send = qemu_cancel_send,
 	.activate = qemu_activate,
-	.abort_in = qemu_kill,
 	.resume_source = qemu_resume_source,
 	.resize = qemu_resize,
 	.snapshot = qemu_snapshot,

@@ -384,7 +384,6 @@ static const struct driver_ops sim_ops = {
 	.send = sim_send,
 	.cancel_send = sim_cancel_send,
 	.activate = sim_activate,
-	.abort_in = sim_kill,
 	.resume_source = sim_resume_source,
 	.resize = sim_resize,
 	.snapshot = sim_snapshot,

@@ -6,8 +6,7 @@
 #include "driver.h"
 
 /*
- * What can be under way on a domain, one at a time. Kill and abort_in are allowed always and
- * replace it.
+ * What can be under way on a domain, one at a time. Kill is allowed always and replaces it.
  */
 enum step {
 	STEP_NONE,

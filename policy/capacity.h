@@ -26,7 +26,4 @@ struct capacity {
 void capacity_check(struct planner *p, const char *topology, uint32_t k, size_t max, struct capacity *ret);
 void capacity_free(struct capacity *c);
 
-/* So many places may fail at the same time, whichever they are; at most @most is tried. */
-uint32_t capacity_survives(struct planner *p, const char *topology, uint32_t most);
-
 #endif

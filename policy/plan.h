@@ -52,10 +52,8 @@ bool plan_start(struct planner *p, const char *guest, uint32_t only, struct plan
  */
 bool plan_is_so_far(const struct model *m, const struct guest *g, enum rule_until until);
 
-/* All that can migrate from @node, as if it took no guests. */
-void plan_drain(struct planner *p, uint32_t node, struct plan *ret);
-/* The same for several: planned one by one they would send others to and fro. */
-void plan_drain_all(struct planner *p, const uint32_t *nodes, size_t n, struct plan *ret);
+/* All that can migrate from these nodes, as if they took no guests. Planned one by one they would send guests to and fro. */
+void plan_drain(struct planner *p, const uint32_t *nodes, size_t n, struct plan *ret);
 
 /* All that runs where a rule forbids it, as after a change of the rules: to where it may be. */
 void plan_obey(struct planner *p, struct plan *ret);

@@ -283,30 +283,3 @@ void loop_signal(struct loop *l, int signo, env_fn *fn, void *ctx)
 	s->id = g_unix_signal_add(signo, signal_dispatch, s);
 	vec_push(&l->signals, s);
 }
-
-struct post {
-	env_fn *fn;
-	void *ctx;
-};
-
-static gboolean post_dispatch(gpointer data)
-{
-	const struct post *p = data;
-
-	p->fn(p->ctx);
-	return G_SOURCE_REMOVE;
-}
-
-void loop_post(struct loop *l, env_fn *fn, void *ctx)
-{
-	struct post *p = mem_new(struct post);
-	GSource *source = g_idle_source_new();
-
-	(void)l;
-	*p = (struct post){ .fn = fn, .ctx = ctx };
-	/* The priority of all else: a busy loop must not put off what a thread has finished. */
-	g_source_set_priority(source, G_PRIORITY_DEFAULT);
-	g_source_set_callback(source, post_dispatch, p, free);
-	g_source_attach(source, NULL);
-	g_source_unref(source);
-}

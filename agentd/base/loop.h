@@ -14,7 +14,7 @@
 struct loop;
 
 struct loop *loop_new(void);		/* also sets SIGPIPE to ignore */
-/* Watches must be gone and posts delivered; timers are forgotten (slots NULL). Accepts NULL. */
+/* Watches must be gone; timers are forgotten (slots NULL). Accepts NULL. */
 void loop_free(struct loop *l);
 void loop_run(struct loop *l);		/* until loop_quit, even if that came before */
 void loop_quit(struct loop *l);
@@ -30,11 +30,5 @@ void loop_fd_remove(struct loop_fd *w);		/* safe inside its own callback; accept
 
 /* SIGTERM, SIGINT, SIGHUP or SIGUSR1, delivered from the loop. */
 void loop_signal(struct loop *l, int signo, env_fn *fn, void *ctx);
-
-/*
- * The only call that other threads may make: runs @fn in the loop's thread, in
- * the order of the posts.
- */
-void loop_post(struct loop *l, env_fn *fn, void *ctx);
 
 #endif

@@ -53,12 +53,6 @@ void map_free(struct map *m)
 	free(m);
 }
 
-void map_freep(struct map **m)
-{
-	map_free(*m);
-	*m = NULL;
-}
-
 size_t map_count(const struct map *m)
 {
 	return m->count;

@@ -16,7 +16,6 @@ struct map;
 
 struct map *map_new(void (*free_value)(void *value));
 void map_free(struct map *m);
-void map_freep(struct map **m);
 size_t map_count(const struct map *m);
 
 /*

@@ -179,10 +179,10 @@ bool marks_forbid(const struct exec *x, const char *pool, struct err *ret_err);	
 struct growth;
 void room_look(struct exec *x, struct local *l);	/* gets its images more room, if they need some */
 /*
- * On a migration's target, once the stream has begun, since its images do not grow any more from then on: true when this node sees all
- * of them; else that is being seen to, and exec_events.moved tells when to ask again.
+ * For a migration's target, once the stream has begun: the guest's images do not grow any more from then on. Has the storage look at them
+ * anew, unless this node sees all of them already. Returns true when it does; else exec_events.moved tells when to call this again.
  */
-bool room_follows(struct exec *x, struct local *l);
+bool room_catch_up(struct exec *x, struct local *l);
 void room_give_up(struct exec *x, const char *guest);	/* its process is gone: its volumes are to be free soon */
 void room_free(struct exec *x);			/* after the storage has forgotten what is under way */
 
@@ -231,12 +231,14 @@ void volume_job_give_up(struct job *j);		/* what it waits for ends soon, if that
 /* A guest's process is gone: its volumes are to be free soon. What is given up is begun anew without it. */
 void volume_jobs_give_up(struct exec *x, const char *guest);
 
-/*
- * op_create.c: makes the process of the job's guest under its epoch, volumes first. True when it stands as @wanted; else
- * something is under way, or the job has failed.
- */
+/* op_create.c */
 void job_release_volumes(struct job *j);	/* what was mapped for a process that never came to be */
-bool job_is_clear(struct job *j);		/* no process here: its volumes, whoever mapped them, are free too */
-bool job_has_process(struct job *j, enum access_mode mode, bool incoming);
+/* Gives back what this node has mapped for a guest without a process, whichever job mapped it. True once all of it is free. */
+bool job_free_volumes(struct job *j);
+/*
+ * Does the next thing towards a process of the job's guest, under the job's epoch: maps a volume, or has the driver make the process. True
+ * once the process is here; else something is under way, or the job has failed.
+ */
+bool job_make_process(struct job *j, enum access_mode mode, bool incoming);
 
 #endif

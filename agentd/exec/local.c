@@ -107,8 +107,8 @@ static bool was_told(const struct exec *x, const char *guest, uint64_t epoch)
 	return told && *told == epoch;
 }
 
-/* Whether the end of this process has not been reported yet. It has, once this was asked. */
-static bool first_word(struct exec *x, const char *guest, uint64_t epoch)
+/* Records that the end of this process is reported now. False when it was reported before. */
+static bool record_end(struct exec *x, const char *guest, uint64_t epoch)
 {
 	uint64_t *told;
 
@@ -124,7 +124,7 @@ static void report_ended(struct exec *x, const char *guest, uint64_t epoch, enum
 {
 	struct command c = { .kind = CMD_REPORT_ENDED, .cause = cause == END_CAUSE_INVALID ? END_CRASH : cause };
 
-	if (first_word(x, guest, epoch))
+	if (record_end(x, guest, epoch))
 		report(x, &c, guest, epoch, why);
 }
 
@@ -132,7 +132,7 @@ static void report_broken(struct exec *x, const char *guest, uint64_t epoch, con
 {
 	struct command c = { .kind = CMD_REPORT_BROKEN };
 
-	if (first_word(x, guest, epoch))
+	if (record_end(x, guest, epoch))
 		report(x, &c, guest, epoch, why);
 }
 
@@ -228,7 +228,7 @@ static void report_loaded(struct exec *x, struct local *l)
 {
 	struct command c = { .kind = CMD_REPORT_LOADED, .operation = l->epoch };
 
-	if (l->loaded_reported || !room_follows(x, l))
+	if (l->loaded_reported || !room_catch_up(x, l))
 		return;
 	l->loaded_reported = true;
 	report(x, &c, l->guest, l->epoch, "");
@@ -254,7 +254,7 @@ void exec_domain_event(struct exec *x, struct domain *d, enum domain_event event
 	case DOMAIN_EV_STATE: on_state(x, l, why); break;
 	case DOMAIN_EV_PROGRESS: move_progress(x, l); break;
 	case DOMAIN_EV_LOADED: report_loaded(x, l); break;
-	case DOMAIN_EV_RECEIVES: room_follows(x, l); break;
+	case DOMAIN_EV_RECEIVES: room_catch_up(x, l); break;
 	case DOMAIN_EV_FILLS: room_look(x, l); break;
 	case DOMAIN_EV_SENT: job_step_guest(x, l->guest); break;
 	case DOMAIN_EV_FAILED: on_failed(x, l, why); break;

@@ -142,7 +142,7 @@ void job_release_volumes(struct job *j)
 	vec_clear(&j->tickets);
 }
 
-bool job_is_clear(struct job *j)
+bool job_free_volumes(struct job *j)
 {
 	if (!j->released) {
 		j->released = true;
@@ -159,11 +159,11 @@ static void clean_up(struct job *j, struct local *l)
 		return;
 	}
 	vec_clear(&j->tickets);
-	if (job_is_clear(j))
+	if (job_free_volumes(j))
 		job_report(j, "");
 }
 
-bool job_has_process(struct job *j, enum access_mode mode, bool incoming)
+bool job_make_process(struct job *j, enum access_mode mode, bool incoming)
 {
 	const struct guest *g = model_guest(j->x->conf.model, j->op.guest);
 	struct local *l = local_get(j->x, j->op.guest);

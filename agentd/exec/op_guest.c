@@ -23,7 +23,7 @@ void step_start(struct job *j)
 	struct local *l;
 	struct domain_info info;
 
-	if (!job_has_process(j, ACCESS_PRIVATE, false))
+	if (!job_make_process(j, ACCESS_PRIVATE, false))
 		return;
 	l = local_get(j->x, j->op.guest);
 	exec_domain(j->x, j->op.guest, &info);
@@ -70,7 +70,7 @@ void step_stop(struct job *j)
 
 	if (!l) {
 		j->failure[0] = '\0';		/* gone, in whatever way: that is what was asked for */
-		if (job_is_clear(j))
+		if (job_free_volumes(j))
 			job_report(j, j->expired ? "it did not power off in its time, and was ended" : "");
 		return;
 	}
@@ -93,7 +93,7 @@ void step_kill(struct job *j)
 
 	if (l)
 		local_end(j->x, l);
-	else if (job_is_clear(j))
+	else if (job_free_volumes(j))
 		job_report(j, "");
 }
 

@@ -13,7 +13,7 @@ void step_prepare_in(struct job *j)
 {
 	struct local *l;
 
-	if (!job_has_process(j, ACCESS_SHARED, true))
+	if (!job_make_process(j, ACCESS_SHARED, true))
 		return;
 	l = local_get(j->x, j->op.guest);
 	/* An agent before us may have prepared it: its address went with that agent, unless the report got through. */
@@ -114,10 +114,10 @@ void move_progress(struct exec *x, const struct local *l)
 }
 
 /*
- * Its process has ended, maybe while no agent here knew of its guest: its volumes are given back before that is told, for the guest is
- * started somewhere then.
+ * Fails the job when the guest's process has ended, maybe while no agent here knew of the guest. Its volumes are given back before that is
+ * reported, since the guest is started somewhere then.
  */
-static bool is_gone(struct job *j, const struct local *l)
+static bool fail_if_gone(struct job *j, const struct local *l)
 {
 	if (l)
 		return false;
@@ -131,7 +131,7 @@ void step_activate(struct job *j)
 	enum domain_state state = l ? local_state(j->x, l) : DOMAIN_STATE_INVALID;
 	struct err err;
 
-	if (is_gone(j, l) && !job_is_clear(j))
+	if (fail_if_gone(j, l) && !job_free_volumes(j))
 		return;
 	if (j->failure[0] && l)
 		local_end(j->x, l);
@@ -153,7 +153,7 @@ void step_resume_source(struct job *j)
 	enum domain_state state = l ? local_state(j->x, l) : DOMAIN_STATE_INVALID;
 	struct err err;
 
-	if (is_gone(j, l) && !job_is_clear(j))
+	if (fail_if_gone(j, l) && !job_free_volumes(j))
 		return;
 	if (!l || state == DOMAIN_RUNNING || state == DOMAIN_PAUSED || state == DOMAIN_IO_ERROR) {
 		if (l)

@@ -238,8 +238,8 @@ static void source_mapped(void *ctx, const struct err *err, const char *path)
 	job_called(j, err);
 }
 
-/* What is copied from another pool is mapped here meanwhile. Nobody else has it: the operation holds it. */
-static bool has_source(struct job *j, const struct volume *v)
+/* Maps the volume of another pool that is copied. No other node has it meanwhile: the operation holds it. True when nothing is left to map. */
+static bool map_source(struct job *j, const struct volume *v)
 {
 	const struct model *m = j->x->conf.model;
 	const struct volume *from = v->task && v->task->from_pool[0] ? volume_source(m, v) : NULL;
@@ -270,8 +270,8 @@ static void source_left(void *ctx, const struct err *err)
 	job_called(j, &(struct err){ 0 });
 }
 
-/* Before it is reported, since somebody else may have the volume then. */
-static bool has_left_source(struct job *j)
+/* Unmaps what map_source has mapped, before the end is reported: another node may have the volume then. True once that is done. */
+static bool leave_source(struct job *j)
 {
 	struct err err;
 
@@ -290,14 +290,14 @@ static bool is_at_work(struct job *j, const struct volume *v)
 {
 	if (j->parts || j->failure[0])
 		return false;
-	if (!v || !exec_may_run(j->x) || !has_source(j, v))
+	if (!v || !exec_may_run(j->x) || !map_source(j, v))
 		return true;
 	return !j->failure[0] && begin_work(j, v, false);
 }
 
 void step_volume(struct job *j)
 {
-	if (!is_at_work(j, target_of(j)) && has_left_source(j))
+	if (!is_at_work(j, target_of(j)) && leave_source(j))
 		job_report(j, "");
 }
 
@@ -344,8 +344,11 @@ static void place_left(void *ctx, const struct err *err)
 	job_called(j, &(struct err){ 0 });
 }
 
-/* Here, since a place may be open on this node alone. What does not go is tried again by whoever deletes what there is of the snapshot. */
-static bool has_left_place(struct job *j, size_t part, bool in_use)
+/*
+ * Removes the place that was made for a copy, on this node, since no other one may have it open. True once that is over. A place that cannot
+ * be removed goes when the snapshot is deleted.
+ */
+static bool leave_place(struct job *j, size_t part, bool in_use)
 {
 	const struct volume *v = volume_after(j, part);
 	struct storage_work w = { .op = STORAGE_SNAPSHOT_REMOVE, .in_use = in_use };
@@ -373,7 +376,7 @@ static bool has_left_place(struct job *j, size_t part, bool in_use)
 static bool has_left_places(struct job *j, bool in_use)
 {
 	for (size_t i = 0; j->failure[0] && i < SPEC_DISKS_MAX; i++)
-		if (!has_left_place(j, i, in_use))
+		if (!leave_place(j, i, in_use))
 			return false;
 	return true;
 }

@@ -158,8 +158,8 @@ static void begin(struct exec *x, const struct local *l, bool follows)
 	next_disk(g);
 }
 
-/* False, and looked at again later, when that was just tried. */
-static bool is_time(struct exec *x, const struct local *l)
+/* True when the guest may be given room now. After a recent attempt it has to wait: then a timer looks at it again. */
+static bool await_retry(struct exec *x, const struct local *l)
 {
 	int64_t early = l->room_next.us ? mono_diff_us(l->room_next, env_now(&x->conf.env)) : 0;
 
@@ -196,7 +196,7 @@ void room_look(struct exec *x, struct local *l)
 
 	if (!g || g->move.phase != MOVE_NONE || l->ending || growth_of(x, l->guest) || !fills(x, l))
 		return;
-	if (is_time(x, l))
+	if (await_retry(x, l))
 		begin(x, l, false);
 }
 
@@ -214,13 +214,13 @@ static bool has_growing(const struct exec *x, const struct guest *g)
 	return false;
 }
 
-bool room_follows(struct exec *x, struct local *l)
+bool room_catch_up(struct exec *x, struct local *l)
 {
 	const struct guest *g = model_guest(x->conf.model, l->guest);
 
 	if (!g || !has_growing(x, g))
 		return true;
-	if (l->follows == FOLLOWS_NOT && is_time(x, l)) {
+	if (l->follows == FOLLOWS_NOT && await_retry(x, l)) {
 		l->follows = FOLLOWS_SOON;
 		begin(x, l, true);
 	}

@@ -3,8 +3,6 @@
  * holds. */
 #include "apply_priv.h"
 
-#include "policy/room.h"
-
 #include <string.h>
 
 static apply_fn *const handlers[COMMAND_KIND_MAX] = {
@@ -12,54 +10,6 @@ static apply_fn *const handlers[COMMAND_KIND_MAX] = {
 #include "policy/command_list.h"
 #undef COMMAND
 };
-
-struct guest *apply_find_guest(const struct model *m, const char *name, struct err *ret_err)
-{
-	struct guest *g = model_guest(m, name);
-
-	if (!g)
-		err_set(ret_err, -ENOENT,
-			"guest %s: there is none of this name: see 'domus guest list'", name);
-	return g;
-}
-
-struct node *apply_find_node(const struct model *m, uint32_t id, struct err *ret_err)
-{
-	struct node *n = model_node(m, id);
-
-	if (!n)
-		err_set(ret_err, -ENOENT,
-			"node %u: there is none of this id: see 'domus node list'", id);
-	return n;
-}
-
-struct line apply_wanted(const struct command *c, const char *what)
-{
-	return line_join((const char *const[]){ what, c->reason[0] ? ", " : "", c->reason, NULL });
-}
-
-int apply_check_grant(const struct model *m, const struct guest *g, const struct command *c,
-		      struct err *ret_err)
-{
-	const struct node *n = apply_find_node(m, c->node, ret_err);
-	const struct volume *busy;
-
-	if (!n)
-		return -ENOENT;
-	if (!node_takes_orders(n) || !id_equal(&n->incarnation, &c->incarnation))
-		return err_set(ret_err, -ESTALE,
-			       "node %s is no longer there in the life that was meant", n->name);
-	if (n->fence_operation)
-		return err_set(ret_err, -ESTALE, "node %s is being fenced", n->name);
-	busy = model_busy_volume(m, g);
-	if (busy)
-		return err_set(ret_err, -ESTALE, "guest %s: something is being done to its volume %s/%s", g->name, busy->pool,
-			       busy->name);
-	if (!room_for(m, n, g))
-		return err_set(ret_err, -ESTALE, "node %s has no room for guest %s any more",
-			       n->name, g->name);
-	return 0;
-}
 
 static void clock_on(struct model *m, const struct apply_at *at)
 {

@@ -33,7 +33,7 @@ static bool mend(struct ha_round *r)
 	vec_each(s, &plan.steps) {
 		struct line why = mend_why(r, s);
 
-		if (!ha_may_move(r, s->guest) || !ha_due(r, s->guest->move_retry_us) || !ha_due(r, miss_until(s->guest, s->to)) || !ha_has_turn(r, s, last) ||
+		if (!ha_may_move(r, s->guest) || !ha_wait_until(r, s->guest->move_retry_us) || !ha_wait_until(r, miss_until(s->guest, s->to)) || !ha_has_turn(r, s, last) ||
 		    !planner_can_go(ha_planner(r), s->guest->name, s->to, s->joint))
 			continue;
 		ha_move(r, s->guest, s->to, why.text, "");
@@ -70,12 +70,12 @@ static bool fail_back(struct ha_round *r, const struct guest *g, const struct ru
 	const struct move_miss *miss;
 
 	vec_each(miss, &g->misses)
-		ha_due(r, miss->until_us);	/* then that node counts again: look at it anew */
+		ha_look_again_at(r, miss->until_us);	/* then that node counts again: look at it anew */
 	if (!ha_may_move(r, g) || !was_missed(r, g, last_came_us) ||
-	    !set_holds(rule->guests, g) || !ha_due(r, at_rest_since(g) + wait))
+	    !set_holds(rule->guests, g) || !ha_wait_until(r, at_rest_since(g) + wait))
 		return false;
 	n = model_node(r->m, plan_better(ha_planner(r), g->name, GAIN));
-	if (!n || !was_missed(r, g, n->since_us) || !ha_due(r, n->since_us + wait))
+	if (!n || !was_missed(r, g, n->since_us) || !ha_wait_until(r, n->since_us + wait))
 		return false;
 	ha_move(r, g, n->id, SAY("it is better off there, line ", NUM(rule->line)), "");
 	return true;
@@ -125,7 +125,7 @@ static bool can_begin(struct ha_round *r, const struct plan *plan)
 	bool can = true;
 
 	vec_each(s, &plan->steps) {
-		can = can && ha_may_move(r, s->guest) && ha_due(r, s->guest->move_retry_us) && !ha_limit(r, s->from, s->to) &&
+		can = can && ha_may_move(r, s->guest) && ha_wait_until(r, s->guest->move_retry_us) && !ha_limit(r, s->from, s->to) &&
 		      planner_can_go(ha_planner(r), s->guest->name, s->to, false);
 		if (!can)
 			break;
@@ -162,7 +162,7 @@ static void balance(struct ha_round *r, const struct rule *rule)
 		note_uneven(r, uneven);
 		return;
 	}
-	if (!ha_due(r, r->m->uneven_us + rule->seconds * US_PER_S))
+	if (!ha_wait_until(r, r->m->uneven_us + rule->seconds * US_PER_S))
 		return;
 	plan_whole(r, rule->count, &plan);
 	if (!plan.steps.n)

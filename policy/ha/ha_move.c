@@ -24,9 +24,9 @@ static const char *why_cancel(struct ha_round *r, const struct guest *g)
 		return "the target is not there any more";
 	if (to->shutdown || to->fence_wanted || to->fence_operation)
 		return "the target is to be switched off";
-	if (ha_due(r, g->move.deadline_us))
+	if (ha_wait_until(r, g->move.deadline_us))
 		return "it takes too long";
-	if (op && op->kind == OP_PREPARE_IN && ha_overdue(r, op))
+	if (op && op->kind == OP_PREPARE_IN && ha_wait_for_deadline(r, op))
 		return "the target was not ready in time";
 	return NULL;
 }
@@ -156,9 +156,9 @@ static bool can_leave(struct ha_round *r, const struct guest *g)
 /* A node to which it has not failed lately is tried at once; one to which it has, a few times. */
 static bool may_try(struct ha_round *r, const struct guest *g, uint32_t to)
 {
-	if (r->m->level >= 5 && to && (!g->move_failures || ha_due(r, miss_until(g, to))))
+	if (r->m->level >= 5 && to && (!g->move_failures || ha_wait_until(r, miss_until(g, to))))
 		return true;
-	return g->move_failures < DRAIN_FAILURES_MAX && ha_due(r, g->move_retry_us);
+	return g->move_failures < DRAIN_FAILURES_MAX && ha_wait_until(r, g->move_retry_us);
 }
 
 /* Some node is left that it may try, be there room or not. */
@@ -220,7 +220,7 @@ void ha_look_when_rested(struct ha_round *r)
 
 	while ((g = map_next(r->m->guests, &it)))
 		if (g->last_move.index)
-			ha_due(r, g->last_move.time_us + PLAN_REST_US);
+			ha_look_again_at(r, g->last_move.time_us + PLAN_REST_US);
 }
 
 /* All guests of all drained nodes are planned together, so that small ones do not take the room that a large one needs. */
@@ -235,7 +235,7 @@ static void drain_running(struct ha_round *r)
 	while ((n = map_next(r->m->nodes, &it)))
 		if (ha_gives_away(n))
 			vec_push(&nodes, n->id);
-	plan_drain_all(ha_planner(r), nodes.v, nodes.n, &plan);
+	plan_drain(ha_planner(r), nodes.v, nodes.n, &plan);
 	take_steps(r, &plan);
 	if (plan.left.n)
 		ha_look_when_rested(r);

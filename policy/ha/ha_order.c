@@ -30,7 +30,7 @@ static void wait_for(struct ha_round *r, const struct guest *g, const struct rul
 		   never ? "; without a \"guest_agent\" it cannot say so" : ""));
 }
 
-bool ha_must_wait(struct ha_round *r, const struct guest *g)
+bool ha_delay_for_order(struct ha_round *r, const struct guest *g)
 {
 	const struct rule *rule;
 	const struct guest *first;

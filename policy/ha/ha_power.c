@@ -22,7 +22,7 @@ static void stop_starting(struct ha_round *r, const struct guest *g)
 
 	if (g->desired == DESIRED_STOPPED)
 		order_stop(r, g, true, "stopped before it ran");
-	else if (op && ha_overdue(r, op))
+	else if (op && ha_wait_for_deadline(r, op))
 		order_stop(r, g, true, "the start takes too long: it is ended");
 }
 
@@ -51,9 +51,9 @@ static void stop_stopping(struct ha_round *r, const struct guest *g)
 		order_stop(r, g, true, "the stop failed: it is ended");
 	else if (op->kind == OP_STOP && g->desired == DESIRED_STOPPED && g->stop_now)
 		order_stop(r, g, true, "a person wants it stopped at once");
-	else if (op->kind == OP_STOP && ha_overdue(r, op))
+	else if (op->kind == OP_STOP && ha_wait_for_deadline(r, op))
 		order_stop(r, g, true, "it did not stop in time: it is ended");
-	else if (op->kind == OP_KILL && ha_overdue(r, op))
+	else if (op->kind == OP_KILL && ha_wait_for_deadline(r, op))
 		order_stop(r, g, true,
 			   SAY("its process does not end: look at ", host,
 			       ", or say: domus node fence ", host));
@@ -68,7 +68,7 @@ static void stop_migrating(struct ha_round *r, const struct guest *g)
 	const struct operation *op = operation_of(r, g);
 	bool alone = g->move.phase == MOVE_CANCELLING || g->move.phase == MOVE_ACTIVATING;
 
-	if (alone && op && ha_overdue(r, op))
+	if (alone && op && ha_wait_for_deadline(r, op))
 		order_stop(r, g, true, "it does not go on after its migration: it is ended");
 }
 
@@ -90,7 +90,7 @@ static void pause(struct ha_round *r, const struct guest *g)
 
 static void resume(struct ha_round *r, const struct guest *g)
 {
-	if (g->desired == DESIRED_RUNNING && !g->operation && !ha_is_to_stop(r, g) && ha_due(r, g->resume_retry_us))
+	if (g->desired == DESIRED_RUNNING && !g->operation && !ha_is_to_stop(r, g) && ha_wait_until(r, g->resume_retry_us))
 		ha_order_guest(r, CMD_GUEST_RESUME, g, "it is paused and wanted running");
 }
 
@@ -112,8 +112,8 @@ static bool failed_everywhere(struct ha_round *r, const struct guest *g)
 	return planner_place(ha_planner(r), g->name, &anew, NULL) != 0;
 }
 
-/* Whether a node comes back into question by itself; looks again then. */
-static bool tried_later(struct ha_round *r, const struct guest *g)
+/* Has the next round begin when a node comes into question again by itself. False when none will. */
+static bool await_retries(struct ha_round *r, const struct guest *g)
 {
 	struct map_iter it = { 0 };
 	const struct node *n;
@@ -125,7 +125,7 @@ static bool tried_later(struct ha_round *r, const struct guest *g)
 		if (!node_takes_orders(n) || until == INT64_MAX)
 			continue;
 		later = true;
-		ha_due(r, until);
+		ha_look_again_at(r, until);
 	}
 	return later;
 }
@@ -153,7 +153,7 @@ static void look_again_for_room(struct ha_round *r)
 
 	while ((g = map_next(r->m->guests, &it)))
 		if (g->move_failures)
-			ha_due(r, plan_tried_again_us(g));
+			ha_look_again_at(r, plan_tried_again_us(g));
 }
 
 static void wait_for_node(struct ha_round *r, const struct guest *g)
@@ -166,18 +166,18 @@ static void wait_for_node(struct ha_round *r, const struct guest *g)
 		ha_say(r, CMD_GUEST_START, g, SAY("waits for ", model_node_name(r->m, g->wanted_node), ", which is shut down"));
 		return;
 	}
-	if (g->state == GUEST_RECOVERING && failed_everywhere(r, g) && !tried_later(r, g)) {
+	if (g->state == GUEST_RECOVERING && failed_everywhere(r, g) && !await_retries(r, g)) {
 		ha_order_guest(r, CMD_GUEST_HOLD, g,
 			       SAY("given up, 'domus guest start ", g->name, "' tries anew; ", *last ? "the last: " : "", last, *last ? "; " : "", why));
 		return;
 	}
-	ha_due(r, place_forgets_at(r->m->rules, g, r->now));
+	ha_look_again_at(r, place_forgets_at(r->m->rules, g, r->now));
 	look_again_for_room(r);
 	ha_say(r, CMD_GUEST_START, g, SAY("waits for a node: ", why));
 }
 
-/* While the cluster is disarmed nothing but what people start is started. */
-static bool hands_off(struct ha_round *r, const struct guest *g)
+/* Notes that the guest is not recovered while the cluster is disarmed. What people start is started all the same: then this is false. */
+static bool delay_while_disarmed(struct ha_round *r, const struct guest *g)
 {
 	if (!r->m->disarmed.index || g->state != GUEST_RECOVERING)
 		return false;
@@ -185,8 +185,8 @@ static bool hands_off(struct ha_round *r, const struct guest *g)
 	return true;
 }
 
-/* Something is being done to one of its volumes: then that is told. */
-static bool waits_for_volume(struct ha_round *r, const struct guest *g)
+/* Notes that something is being done to one of the guest's volumes. False when nothing is. */
+static bool delay_for_volume(struct ha_round *r, const struct guest *g)
 {
 	const struct volume *v = model_busy_volume(r->m, g);
 
@@ -196,12 +196,18 @@ static bool waits_for_volume(struct ha_round *r, const struct guest *g)
 	return v;
 }
 
-/* Whoever cannot start yet keeps the room that was found: a drain would take it, and others would have moved for nothing. */
+/* Notes why the guest does not start yet, the first reason only. False when nothing delays it. */
+static bool delay_start(struct ha_round *r, const struct guest *g)
+{
+	return delay_while_disarmed(r, g) || ha_delay_for_order(r, g) || delay_for_volume(r, g);
+}
+
+/* A guest that cannot start yet keeps the room that was found: a drain would take it, and others would have moved for nothing. */
 static void take_step(struct ha_round *r, const struct plan_step *s)
 {
 	if (s->extra) {
 		ha_make_room(r, s);
-	} else if (hands_off(r, s->guest) || ha_must_wait(r, s->guest) || waits_for_volume(r, s->guest)) {
+	} else if (delay_start(r, s->guest)) {
 		planner_promise(ha_planner(r), s->guest->name, s->to);
 	} else if (s->later) {
 		wait_for_room(r, s);
@@ -229,7 +235,7 @@ void ha_guests_start(struct ha_round *r)
 	vec_each(s, &plan.steps)
 		take_step(r, s);
 	for (size_t i = 0; i < plan.left.n; i++)
-		if (!hands_off(r, plan.left.v[i]) && !ha_must_wait(r, plan.left.v[i]) && !waits_for_volume(r, plan.left.v[i]))
+		if (!delay_start(r, plan.left.v[i]))
 			wait_for_node(r, plan.left.v[i]);
 	plan_free(&plan);
 }

@@ -33,7 +33,7 @@ struct ha_round {
 	/* Looked for once, so that it costs nothing for each guest or node while there is none. */
 	bool shuts_down;	/* some node */
 	bool empties;		/* some node: it is in maintenance, or an arbiter */
-	VEC(const struct rule *) outs;	/* rules that put nodes out of use, in their order */
+	VEC(const struct rule *) node_rules;	/* rules that put nodes out of use, in their order */
 	size_t waiting;	      /* guests that are to run and run nowhere */
 	bool leaves;		/* somebody can leave a drained node now */
 	struct ha_moves moves;
@@ -57,10 +57,12 @@ void ha_order_at(struct ha_round *r, enum command_kind kind, const struct guest 
 /* Only notes a reason; not again while it is the newest. */
 void ha_say(struct ha_round *r, enum command_kind kind, const struct guest *g, const char *reason);
 
-/* Looks again then, if that is still to come. True if it has come. */
-bool ha_due(struct ha_round *r, int64_t when);
-/* Its time is over although its executor could have worked at it. */
-bool ha_overdue(struct ha_round *r, const struct operation *op);
+/* Has the next round begin at @when at the latest, if that is still to come. */
+void ha_look_again_at(struct ha_round *r, int64_t when);
+/* The same; true when @when has come. */
+bool ha_wait_until(struct ha_round *r, int64_t when);
+/* Waits for the operation's deadline. True when it has passed although the executor could have worked. */
+bool ha_wait_for_deadline(struct ha_round *r, const struct operation *op);
 /* The node that was to carry it out is not there in that life. */
 bool ha_executor_gone(const struct ha_round *r, const struct operation *op);
 
@@ -94,8 +96,8 @@ bool ha_drains_wait(struct ha_round *r, uint32_t from);
 /* "n1 is drained", and by which rule if a rule says so. */
 struct line ha_why_drained(struct ha_round *r, const struct node *n);
 
-/* A rule lets it start only after others, which are not so far: then that is told. */
-bool ha_must_wait(struct ha_round *r, const struct guest *g);
+/* Notes that a rule lets the guest start only after another one, which has not come so far. False when no rule delays it. */
+bool ha_delay_for_order(struct ha_round *r, const struct guest *g);
 /* A person wants it stopped, or its node is shut down and does not let it migrate. */
 bool ha_is_to_stop(const struct ha_round *r, const struct guest *g);
 /* "n1 is drained", "n1 is shut down (line 3)" */
@@ -118,7 +120,7 @@ void ha_guests_resume(struct ha_round *r);
 void ha_guests_start(struct ha_round *r);
 void ha_moves_begin(struct ha_round *r);
 void ha_nodes_drain(struct ha_round *r);
-bool ha_nodes_rule(struct ha_round *r);	/* true: some will change now */
+bool ha_nodes_follow_rules(struct ha_round *r);	/* true: it has ordered that a node is put out of use, or taken into use again */
 void ha_guests_balance(struct ha_round *r);
 
 #endif

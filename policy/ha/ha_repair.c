@@ -7,8 +7,8 @@
 
 static bool gone_for_long(struct ha_round *r, const struct node *n)
 {
-	return (n->state == NODE_LOST && ha_due(r, n->away_until_us)) ||
-	       (n->state == NODE_AWAY && ha_due(r, n->since_us + r->conf->agent_grace_us));
+	return (n->state == NODE_LOST && ha_wait_until(r, n->away_until_us)) ||
+	       (n->state == NODE_AWAY && ha_wait_until(r, n->since_us + r->conf->agent_grace_us));
 }
 
 /*
@@ -73,7 +73,7 @@ void ha_fence_lost(struct ha_round *r)
 	const struct node *n;
 
 	while ((n = map_next(r->m->nodes, &it)))
-		if (needs_fencing(r, n) && ha_due(r, n->fence_retry_us) && ha_due(r, n->device.unsettled_us))
+		if (needs_fencing(r, n) && ha_wait_until(r, n->fence_retry_us) && ha_wait_until(r, n->device.unsettled_us))
 			fence(r, n);
 }
 
@@ -81,7 +81,7 @@ static const char *why_drop_fence(struct ha_round *r, const struct operation *op
 {
 	if (ha_executor_gone(r, op))
 		return "the node that was to fence it has gone: another one tries";
-	return ha_overdue(r, op) ? "fencing took too long: another node tries" : NULL;
+	return ha_wait_for_deadline(r, op) ? "fencing took too long: another node tries" : NULL;
 }
 
 /* Its guest's process is known and stays: only the order is taken back. */
@@ -90,7 +90,7 @@ static const char *why_drop_order(struct ha_round *r, const struct operation *op
 	const struct guest *g = model_guest(r->m, op->guest);
 	bool stops = g && g->desired == DESIRED_STOPPED; /* which takes its place anyway */
 
-	return !stops && g && g->state != GUEST_LOST && ha_overdue(r, op) ? "it took too long"
+	return !stops && g && g->state != GUEST_LOST && ha_wait_for_deadline(r, op) ? "it took too long"
 									  : NULL;
 }
 

@@ -13,14 +13,14 @@ struct say {
 	int64_t seconds;		/* for so long it has to be so, or not so any more */
 };
 
-/* Looks again when the window opens or closes. */
-static bool is_now(struct ha_round *r, const char *name)
+/* True while the window is open. The next round begins when it opens or closes, at the latest. */
+static bool watch_window(struct ha_round *r, const char *name)
 {
 	const struct window *w = rules_window(r->m->rules, name);
 
 	if (!w)
 		return false;
-	ha_due(r, window_change(w, r->now));
+	ha_look_again_at(r, window_change(w, r->now));
 	return window_open(w, r->now);
 }
 
@@ -33,8 +33,8 @@ static struct say ask_rules(struct ha_round *r, const struct node *n)
 	struct say say = { 0 };
 	const struct rule *const *rule;
 
-	vec_each(rule, &r->outs) {
-		if (set_holds((*rule)->nodes, n) && ((*rule)->kind == RULE_EVACUATE || is_now(r, (*rule)->name)))
+	vec_each(rule, &r->node_rules) {
+		if (set_holds((*rule)->nodes, n) && ((*rule)->kind == RULE_EVACUATE || watch_window(r, (*rule)->name)))
 			return (struct say){ *rule, (*rule)->seconds };
 		if ((*rule)->kind == RULE_EVACUATE && (*rule)->seconds > say.seconds)
 			say.seconds = (*rule)->seconds;
@@ -69,7 +69,7 @@ static bool follow(struct ha_round *r, const struct node *n)
 	struct say say = ask_rules(r, n);
 	bool differs = (say.rule != NULL) != n->ruled;
 
-	if (differs && (!say.seconds || (n->doubt_us && ha_due(r, n->doubt_us + say.seconds * US_PER_S)))) {
+	if (differs && (!say.seconds || (n->doubt_us && ha_wait_until(r, n->doubt_us + say.seconds * US_PER_S)))) {
 		put(r, n, say.rule);
 		return true;
 	}
@@ -79,7 +79,7 @@ static bool follow(struct ha_round *r, const struct node *n)
 	return false;
 }
 
-bool ha_nodes_rule(struct ha_round *r)
+bool ha_nodes_follow_rules(struct ha_round *r)
 {
 	struct map_iter it = { 0 };
 	const struct node *n;

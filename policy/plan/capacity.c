@@ -166,19 +166,3 @@ void capacity_free(struct capacity *c)
 	}
 	vec_free(&c->fatal);
 }
-
-uint32_t capacity_survives(struct planner *p, const char *topology, uint32_t most)
-{
-	uint32_t k = 0;
-	bool survived = true;
-
-	while (survived && k < most) {
-		struct capacity c;
-
-		capacity_check(p, topology, k + 1, 0, &c);
-		survived = c.sets && c.survived == c.sets;
-		k += survived;
-		capacity_free(&c);
-	}
-	return k;
-}

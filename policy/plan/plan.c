@@ -324,12 +324,7 @@ static numbers number_nodes(const struct planner *p, const uint32_t *nodes, size
 	return all;
 }
 
-void plan_drain(struct planner *p, uint32_t node, struct plan *ret)
-{
-	plan_drain_all(p, &node, 1, ret);
-}
-
-void plan_drain_all(struct planner *p, const uint32_t *nodes, size_t n, struct plan *ret)
+void plan_drain(struct planner *p, const uint32_t *nodes, size_t n, struct plan *ret)
 {
 	struct work w = { .p = p, .plan = ret };
 	VEC(const char *) closed = { 0 };

@@ -357,17 +357,3 @@ int dm_client_order(struct dm_client *c, const struct dm_order *order, int64_t d
 	pump(c);
 	return 0;
 }
-
-void dm_client_cancel(struct dm_client *c, const void *arg)
-{
-	for (size_t i = 0; i < c->orders.n; i++) {
-		struct order *o = c->orders.v[i];
-
-		if (!o->done || o->arg != arg)
-			continue;
-		vec_remove(&c->orders, i--);
-		stop(c, o);
-		order_free(o);
-	}
-	pump(c);
-}

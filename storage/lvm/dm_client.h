@@ -53,7 +53,5 @@ int dm_client_start(struct dm_client *c, struct err *ret_err);
  * -EIO: the helper has ended, or device-mapper refuses; the next order starts it anew.
  */
 int dm_client_order(struct dm_client *c, const struct dm_order *order, int64_t deadline_us, dm_done_fn *done, void *arg, struct err *ret_err);
-/* Gives up the orders with this @arg: their done functions are not called. */
-void dm_client_cancel(struct dm_client *c, const void *arg);
 
 #endif

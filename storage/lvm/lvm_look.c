@@ -160,13 +160,3 @@ void lvm_look_ask(struct lvm_look *l, lvm_look_fn *done, void *arg)
 	else if (l->hangs && !l->soon && !l->late)
 		env_timer(&l->env, &l->late, l->deadline_us, hung, l);
 }
-
-void lvm_look_cancel(struct lvm_look *l, const void *arg)
-{
-	for (size_t i = l->next.n; i-- > 0;)
-		if (l->next.v[i].arg == arg)
-			vec_remove(&l->next, i);
-	for (size_t i = l->now.n; i-- > 0;)
-		if (l->now.v[i].arg == arg)
-			vec_remove(&l->now, i);
-}

@@ -25,7 +25,5 @@ void lvm_look_free(struct lvm_look *l);
 
 /* Calls @done once, later, from the loop, with a report that was begun after this call. */
 void lvm_look_ask(struct lvm_look *l, lvm_look_fn *done, void *arg);
-/* Forgets the questions with this @arg. */
-void lvm_look_cancel(struct lvm_look *l, const void *arg);
 
 #endif

@@ -229,7 +229,7 @@ static void drain(uint32_t nodes, uint32_t guests, const char *seed)
 	while ((g = map_next(c.m->guests, &it)))
 		there += g->owner.node == 1;
 	p = planner_new(c.m, c.rules, 0);
-	plan_drain(p, 1, &plan);
+	plan_drain(p, &(uint32_t){ 1 }, 1, &plan);
 	for (size_t i = 0; i < plan.steps.n; i++)
 		extra += plan.steps.v[i].extra;
 	printf("{\"guests\": %zu, \"extra\": %zu, \"left\": %zu}\n", there, extra, plan.left.n);

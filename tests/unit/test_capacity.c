@@ -83,6 +83,18 @@ static void test_against_all(void **state)
 	assert_true(survived > 200 && fatal > 200);
 }
 
+/* Whether the loss of any @k places is survived. */
+static bool survives_any(struct planner *p, const char *topology, uint32_t k)
+{
+	struct capacity c;
+	bool all;
+
+	capacity_check(p, topology, k, 0, &c);
+	all = c.sets && c.survived == c.sets;
+	capacity_free(&c);
+	return all;
+}
+
 /* Six nodes that are half full, two in each rack: half of them may fail. With a larger guest, its own node may not. */
 static void test_racks(void **state)
 {
@@ -96,11 +108,13 @@ static void test_racks(void **state)
 	for (uint32_t i = 1; i <= 6; i++)
 		crowd_guest(c.m, (char[]){ 'g', (char)('0' + i), '\0' }, 50, i);
 	p = planner_new(c.m, c.rules, 0);
-	assert_int_equal(capacity_survives(p, "node", 6), 3);
-	assert_int_equal(capacity_survives(p, "rack", 6), 1);
+	assert_true(survives_any(p, "node", 1) && survives_any(p, "node", 3));
+	assert_false(survives_any(p, "node", 4));
+	assert_true(survives_any(p, "rack", 1));
+	assert_false(survives_any(p, "rack", 2));
 	model_guest(c.m, "g1")->memory_mib = 60;
 	planner_guest(p, "g1");
-	assert_int_equal(capacity_survives(p, "node", 6), 0);
+	assert_false(survives_any(p, "node", 1));
 	capacity_check(p, "rack", 1, 10, &capacity);
 	assert_int_equal(capacity.sets, 3);
 	assert_int_equal(capacity.survived, 2);

@@ -247,19 +247,6 @@ static void test_late(void **state)
 	assert_null(strstr(buf_cstr(&f->story), "2 stop "));
 }
 
-static void test_cancelled(void **state)
-{
-	struct fixture *f = *state;
-
-	f->silent = true;
-	give(f, DM_MAP, "v");
-	run(f, 1000);
-	dm_client_cancel(f->client, f);
-	run(f, LATE + 1000);
-	assert_int_equal(f->told, 0);
-	assert_non_null(strstr(buf_cstr(&f->story), "1 stop "));
-}
-
 static void test_helper_ends(void **state)
 {
 	struct fixture *f = *state;
@@ -494,7 +481,6 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_cut_passes, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_all_are_done, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_late, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(test_cancelled, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_helper_ends, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_freed_by_who_is_told, set_up, tear_down),
 		cmocka_unit_test(test_script),

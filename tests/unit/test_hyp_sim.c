@@ -465,7 +465,7 @@ static void test_resume_source(void **state)
 
 	begin_migration(f);
 	until(f, &f->a.sent);
-	step(&f->b, f->b.driver.ops->abort_in);
+	step(&f->b, f->b.driver.ops->kill);
 	step(&f->a, f->a.driver.ops->resume_source);
 	assert_int_equal(info_of(&f->a).state, DOMAIN_RUNNING);
 	assert_int_equal(running(f), 1);
@@ -491,7 +491,7 @@ static void test_breaks_at_each_phase(void **state)
 		begin_migration(f);
 		assert_runs_at_source(f);
 		assert_int_equal(f->b.loaded, points[i] == SIM_CONFIRM);
-		step(&f->b, f->b.driver.ops->abort_in);
+		step(&f->b, f->b.driver.ops->kill);
 		step(&f->a, f->a.driver.ops->kill);
 		f->a.failed = f->b.failed = f->b.loaded = false;
 	}
@@ -581,7 +581,7 @@ static void test_source_dies(void **state)
 	until(f, &f->b.failed);
 	run_for(f, 10 * US_PER_S);
 	assert_int_equal(running(f), 0);
-	step(&f->b, f->b.driver.ops->abort_in);
+	step(&f->b, f->b.driver.ops->kill);
 }
 
 /* A guest that powers itself off in the middle is off, and the migration is over. */

@@ -7,7 +7,6 @@
 #include "base/mem.h"
 
 #include <poll.h>
-#include <pthread.h>
 #include <signal.h>
 #include <string.h>
 #include <unistd.h>
@@ -202,73 +201,17 @@ static void test_sigpipe_is_ignored(void **state)
 	close(ends[1]);
 }
 
-#define POSTS 1000
-
-struct poster {
-	struct loop *loop;
-	pthread_t home;
-	int got;
-	bool in_order, at_home, done;
-	struct post {
-		struct poster *poster;
-		int number;
-	} posts[POSTS];
-};
-
-static void take_post(void *ctx)
-{
-	struct post *post = ctx;
-	struct poster *p = post->poster;
-
-	p->in_order &= post->number == p->got++;
-	p->at_home &= pthread_equal(pthread_self(), p->home) != 0;
-	p->done = p->got == POSTS;
-}
-
-static void *post_all(void *ctx)
-{
-	struct poster *p = ctx;
-
-	for (int i = 0; i < POSTS; i++) {
-		p->posts[i] = (struct post){ .poster = p, .number = i };
-		loop_post(p->loop, take_post, &p->posts[i]);
-	}
-	return NULL;
-}
-
-/* Posts of another thread arrive in their order, in the loop's thread. */
-static void test_posts(void **state)
-{
-	struct poster p = { .loop = *state, .home = pthread_self(), .in_order = true,
-			    .at_home = true };
-	pthread_t thread;
-
-	assert_int_equal(pthread_create(&thread, NULL, post_all, &p), 0);
-	kit_loop_until(*state, is_set, &p.done, LIMIT_S, "all posts");
-	pthread_join(thread, NULL);
-	assert_true(p.in_order);
-	assert_true(p.at_home);
-}
-
-/* A post from the loop's own thread is not run inside the call. */
-static void test_post_from_inside(void **state)
-{
-	bool done = false;
-
-	loop_post(*state, set_flag, &done);
-	assert_false(done);
-	kit_loop_until(*state, is_set, &done, LIMIT_S, "the post");
-}
-
 /* A quit that comes before the run ends that run, and only that one. */
 static void test_early_quit(void **state)
 {
+	struct env env = loop_env(*state);
+	struct env_timer *soon = NULL;
 	bool done = false;
 
 	loop_quit(*state);
 	loop_run(*state);
-	loop_post(*state, set_flag, &done);
-	kit_loop_until(*state, is_set, &done, LIMIT_S, "the post after the quit");
+	env_defer(&env, &soon, set_flag, &done);
+	kit_loop_until(*state, is_set, &done, LIMIT_S, "what was deferred after the quit");
 }
 
 /* Real clocks run, real randomness differs. */
@@ -313,8 +256,6 @@ int main(void)
 		LOOP_TEST(test_descriptor_events),
 		LOOP_TEST(test_signal),
 		LOOP_TEST(test_sigpipe_is_ignored),
-		LOOP_TEST(test_posts),
-		LOOP_TEST(test_post_from_inside),
 		LOOP_TEST(test_early_quit),
 		LOOP_TEST(test_env),
 		LOOP_TEST(test_free_clears_slots),

@@ -193,21 +193,6 @@ static void test_hangs(void **state)
 	assert_int_equal(f->reports, 1);
 }
 
-static void test_cancelled(void **state)
-{
-	struct fixture *f = *state;
-
-	ask(f, 2);
-	lvm_look_cancel(f->look, f);
-	settle(f);
-	assert_int_equal(f->runs, 0);
-	ask(f, 2);
-	settle(f);
-	lvm_look_cancel(f->look, f);
-	end_lvm(f, 0, "{}");
-	assert_int_equal(f->told, 0);
-}
-
 static void test_freed_by_who_is_told(void **state)
 {
 	struct fixture *f = *state;
@@ -236,7 +221,6 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_asked_by_who_is_told, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_bad_ends, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_hangs, set_up, tear_down),
-		cmocka_unit_test_setup_teardown(test_cancelled, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_freed_by_who_is_told, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_freed_meanwhile, set_up, tear_down),
 	};

@@ -17,7 +17,7 @@
 
 static void test_empty(void **state)
 {
-	_cleanup_(map_freep) struct map *m = map_new(NULL);
+	struct map *m = map_new(NULL);
 	struct map_iter it = {0};
 
 	(void)state;
@@ -29,13 +29,14 @@ static void test_empty(void **state)
 	assert_null(map_next(m, &it));
 	assert_int_equal(map_remove(m, "a"), 0);
 	map_free(NULL);
+	map_free(m);
 }
 
 /* Order: bytes as unsigned, a beginning before what it begins, the empty key first. */
 static void test_order_of_text(void **state)
 {
 	static const char *const sorted[] = { "", "a", "aa", "ab", "b", "\xc3\xa4" };
-	_cleanup_(map_freep) struct map *m = map_new(NULL);
+	struct map *m = map_new(NULL);
 	struct map_iter it = {0};
 
 	(void)state;
@@ -46,13 +47,14 @@ static void test_order_of_text(void **state)
 	assert_null(map_next(m, &it));
 	assert_string_equal(map_first(m), "");
 	assert_string_equal(map_last(m), "\xc3\xa4");
+	map_free(m);
 }
 
 /* Numbers stand in their own order, also beyond 32 bits. */
 static void test_order_of_numbers(void **state)
 {
 	static const uint64_t sorted[] = { 0, 1, 255, 256, 65536, 1ULL << 40, UINT64_MAX };
-	_cleanup_(map_freep) struct map *m = map_new(NULL);
+	struct map *m = map_new(NULL);
 	struct map_iter it = {0};
 
 	(void)state;
@@ -63,6 +65,7 @@ static void test_order_of_numbers(void **state)
 	assert_ptr_equal(map_get_u64(m, 256), &sorted[3]);
 	assert_int_equal(map_remove_u64(m, 256), 1);
 	assert_null(map_get_u64(m, 256));
+	map_free(m);
 }
 
 /* Who owns the values: put frees what it replaces (not the same value), remove and free the rest. */
@@ -101,7 +104,7 @@ static void compare(const struct map *m, const bool *model)
 
 static void test_like_the_model(void **state)
 {
-	_cleanup_(map_freep) struct map *m = map_new(NULL);
+	struct map *m = map_new(NULL);
 	bool model[KEYS] = {0};
 	unsigned int seed = 20260101;
 
@@ -122,12 +125,13 @@ static void test_like_the_model(void **state)
 			compare(m, model);
 	}
 	compare(m, model);
+	map_free(m);
 }
 
 /* While walking, the entry just returned may go, and values may be replaced. */
 static void test_remove_while_walking(void **state)
 {
-	_cleanup_(map_freep) struct map *m = map_new(NULL);
+	struct map *m = map_new(NULL);
 	struct map_iter it = {0};
 	void *value;
 	uintptr_t seen = 0;
@@ -145,6 +149,7 @@ static void test_remove_while_walking(void **state)
 	assert_int_equal(seen, 1000);
 	assert_int_equal(map_count(m), 333);
 	assert_int_equal((uintptr_t)map_first(m), 5003);
+	map_free(m);
 }
 
 /* Another change while walking would be a use of freed memory: it ends the process instead. */
@@ -176,7 +181,7 @@ static void test_change_while_walking_aborts(void **state)
  */
 static void test_sorted_input_stays_fast(void **state)
 {
-	_cleanup_(map_freep) struct map *m = map_new(NULL);
+	struct map *m = map_new(NULL);
 	clock_t start = clock();
 
 	(void)state;
@@ -185,6 +190,7 @@ static void test_sorted_input_stays_fast(void **state)
 	for (uintptr_t k = 100000; k > 0; k--)
 		assert_int_equal(map_remove_u64(m, k), 1);
 	assert_true(clock() - start < 10 * CLOCKS_PER_SEC);
+	map_free(m);
 }
 
 int main(void)

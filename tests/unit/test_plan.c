@@ -73,7 +73,7 @@ static void test_drains(void **state)
 		struct planner *p = planner_new(c.m, c.rules, 0);
 		struct plan plan = { 0 };
 
-		plan_drain(p, 1, &plan);
+		plan_drain(p, &(uint32_t){ 1 }, 1, &plan);
 		for (size_t i = 0; i < plan.steps.n; i++) {
 			extra += plan.steps.v[i].extra;
 			assert_true(plan.steps.v[i].to != 1);
@@ -207,7 +207,7 @@ static char *everything(struct planner *p, const struct model *m)
 	while ((g = map_next(m->guests, &it)))
 		add_explained(&out, p, g);
 	plan_starts(p, &plans[0]);
-	plan_drain(p, 2, &plans[1]);
+	plan_drain(p, &(uint32_t){ 2 }, 1, &plans[1]);
 	plan_fail(p, (const uint32_t[]){ 1, 2 }, 2, &plans[2]);
 	plan_balance(p, 20, 5, &plans[3]);
 	buf_u64(&out, plan_spread(p));

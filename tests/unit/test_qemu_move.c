@@ -117,7 +117,7 @@ static void test_resume_source(void **state)
 	migrate_to_the_gate(f);
 	step(&f->a, f->a.driver.ops->resume_source, "resume_source");
 	assert_int_equal(state_of(&f->a), DOMAIN_RUNNING);
-	step(&f->b, f->b.driver.ops->abort_in, "abort_in");
+	step(&f->b, f->b.driver.ops->kill, "kill");
 	assert_int_equal(state_of(&f->a), DOMAIN_RUNNING);
 }
 

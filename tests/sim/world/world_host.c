@@ -245,7 +245,6 @@ DRIVER_CALL(pause, world_point(d->node, WORLD_POINT_GUEST))
 DRIVER_CALL(shutdown, world_point(d->node, WORLD_POINT_GUEST))
 DRIVER_CALL(kill, world_point(d->node, WORLD_POINT_GUEST))
 DRIVER_CALL(cancel_send, world_point(d->node, WORLD_POINT_GUEST))
-DRIVER_CALL(abort_in, world_point(d->node, WORLD_POINT_GUEST))
 
 static int driver_send(void *drv, struct domain *domain, const struct send_params *params, driver_done_fn *done, void *ctx,
 		       struct err *ret_err)
@@ -355,7 +354,6 @@ static const struct driver_ops driver_ops = {
 	.send = driver_send,
 	.cancel_send = driver_cancel_send,
 	.activate = driver_activate,
-	.abort_in = driver_abort_in,
 	.resume_source = driver_resume_source,
 	.resize = driver_resize,
 	.snapshot = driver_snapshot,
