@@ -21,7 +21,7 @@ NODES = (2, 3, 5)
 def runs(options):
     """The simulator's arguments, one list for each trace."""
     for case in sorted(os.listdir(CASES)):
-        yield ["--script", os.path.normpath(os.path.join(CASES, case, "script"))]
+        yield ["--script", os.path.normpath(os.path.join(CASES, case))]
     for seed in range(options.first, options.first + options.seeds):
         for nodes in NODES:
             yield ["--seed", str(seed), "--nodes", str(nodes)]

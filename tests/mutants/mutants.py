@@ -57,8 +57,8 @@ def make(mutant: mutantlist.Mutant, tree: Path) -> str:
 
 def runs_of(program: Path, first: int) -> Iterator[tuple[str, simkit.Run]]:
     """All cases, then seeds without end."""
-    for folder in simkit.cases():
-        yield f"case {folder.name}", simkit.play_case(folder, program)
+    for case in simkit.cases():
+        yield f"case {case.name}", simkit.play_case(case, program)
     while True:
         for nodes in (0, 2):
             run = simkit.play_seeds(first, SEEDS_AT_ONCE, program, nodes)

@@ -19,7 +19,7 @@ static const char help[] =
 	"Sends a simulated cluster through random trouble and says whether it kept its promises: exit status 0, or else 1.\n"
 	"The same options give the same trace, to the letter; its hash stands at the end.\n"
 	"  --seed N      what the trouble is drawn from\n"
-	"  --script FILE the trouble itself, as --shrink prints it\n"
+	"  --script FILE the trouble itself, as --shrink prints it, or a case\n"
 	"  --nodes N     1 to 8; default 3\n"
 	"  --guests N    1 to 200; default 4\n"
 	"  --log N       entries after which logs are cut, 0: late; default: drawn from the seed\n"
@@ -35,15 +35,15 @@ static const char help[] =
 	"Plays K seeds, from N on, up to the first that fails: three nodes, but five at each fourth seed,\n"
 	"or as many as --nodes says.\n"
 	"\n"
-	"       domus-sim --case DIR [--update | --must]\n"
-	"Plays DIR/script, and compares what a person would tell with DIR/log.expect; --update writes that anew. With --must\n"
-	"only the promises count, and what DIR/must says.\n";
+	"       domus-sim --case FILE [--update | --must]\n"
+	"Plays a case, and compares what came of it with the story at its end; --update writes that anew. With --must only the\n"
+	"promises and the case's claims count.\n";
 
 struct options {
 	struct script script;
 	double hours;
 	uint64_t seeds;			/* so many, each with the cluster that belongs to it; 0: one, as it is told */
-	const char *file, *folder;	/* of a script, of a case; or NULL */
+	const char *file, *a_case;	/* of a script, of a case; or NULL */
 	const char *ledgers;		/* where what the ledgers did is written; or NULL */
 	bool seeded, nodes_set, log_set, shrink, story, quiet, update, must, points;
 };
@@ -114,7 +114,7 @@ static bool set(struct options *o, int option)
 	case 'k': o->shrink = true; return true;
 	case 'q': o->quiet = true; return true;
 	case 't': o->story = true; return true;
-	case 'c': o->folder = optarg; return true;
+	case 'c': o->a_case = optarg; return true;
 	case 'f': o->file = optarg; return true;
 	case 'u': o->update = true; return true;
 	case 'j': o->must = true; return true;
@@ -151,7 +151,7 @@ static bool read_options(int argc, char **argv, struct options *o)
 	o->script.shape.tight = script_tight(o->script.seed);
 	o->script.shape.ruled = script_ruled(o->script.seed);
 	o->script.shape.shares = script_shares(o->script.seed);
-	return o->seeded + !!o->folder + !!o->file == 1 && optind == argc && !(o->ledgers && (o->shrink || o->folder));
+	return o->seeded + !!o->a_case + !!o->file == 1 && optind == argc && !(o->ledgers && (o->shrink || o->a_case));
 }
 
 static void print_outcome(const struct script *s, const struct outcome *out)
@@ -261,7 +261,7 @@ static bool run_and_shrink(struct options *o)
 static bool run_case(const struct options *o)
 {
 	struct err err = { 0 };
-	int rc = case_play(o->folder, o->update, &err);
+	int rc = case_play(o->a_case, o->update, &err);
 
 	if (rc < 0 && !(o->must && rc == -ESTALE)) {
 		fprintf(stderr, "%s\n", err.text);
@@ -293,7 +293,7 @@ int main(int argc, char **argv)
 		return 1;
 	}
 	o.script.plan = plan;
-	well = o.folder ? run_case(&o) : o.seeds ? run_many(&o) : o.shrink ? run_and_shrink(&o) : run(&o);
+	well = o.a_case ? run_case(&o) : o.seeds ? run_many(&o) : o.shrink ? run_and_shrink(&o) : run(&o);
 	script_free(&o.script);
 	return well ? 0 : 1;
 }

@@ -101,13 +101,13 @@ def play_seeds(first: int, count: int, program: Path | None = None, nodes: int =
 
 
 def cases() -> list[Path]:
-    """The folders of all cases."""
-    return sorted(folder for folder in CASES.iterdir() if (folder / "script").is_file())
+    """The files of all cases."""
+    return sorted(CASES.iterdir())
 
 
-def play_case(folder: Path, program: Path | None = None) -> Run:
-    """The promises of a case, and what it must show; all else that it tells is another test's matter (test_cases.c)."""
-    return play("--case", str(folder), "--must", program=program)
+def play_case(case: Path, program: Path | None = None) -> Run:
+    """The promises of a case, and what it claims; the rest of its story is another test's matter (test_cases.c)."""
+    return play("--case", str(case), "--must", program=program)
 
 
 def figure(values: list[float], unit: str) -> dict:

@@ -19,24 +19,12 @@ static int is_case(const struct dirent *entry)
 	return entry->d_name[0] != '.';
 }
 
-/* One sentence for people: one line that ends with a full stop. */
-static void assert_has_sentence(const char *dir)
-{
-	_cleanup_(mem_freep) char *path = kit_path(dir, "README");
-	_cleanup_(mem_freep) char *text = kit_read(path);
-	size_t len = strlen(text);
-
-	if (len < 3 || strchr(text, '\n') != text + len - 1 || text[len - 2] != '.')
-		fail_msg("%s: not one sentence", path);
-}
-
 static void play(const char *name, bool update, size_t *failed)
 {
-	_cleanup_(mem_freep) char *dir = kit_path(CASES, name);
+	_cleanup_(mem_freep) char *path = kit_path(CASES, name);
 	struct err err = { 0 };
 
-	assert_has_sentence(dir);
-	if (case_play(dir, update, &err) == 0)
+	if (case_play(path, update, &err) == 0)
 		return;
 	print_error("%s\n", err.text);
 	++*failed;
@@ -60,28 +48,35 @@ static void test_cases(void **state)
 		fail_msg("%zu cases of %d (make golden writes their stories anew)", failed, n);
 }
 
-/* A case whose story is another, or does not show what it must, or that is none, is told apart. */
+#define HEAD "A case of this test.\n\n"
+#define TAIL "\nscript:\nguests 1\n0.000 heal\n\nstory:\n"
+
+static int play_text(const char *path, const char *text, bool update)
+{
+	struct err err = { 0 };
+
+	kit_write(path, text);
+	return case_play(path, update, &err);
+}
+
+/* A case that cannot be read, whose claims do not hold, or whose story is another, is told apart. */
 static void test_bad_cases(void **state)
 {
-	char *dir = kit_mkdir(), *script = kit_path(dir, "script"), *expected = kit_path(dir, "log.expect"), *must = kit_path(dir, "must");
+	char *dir = kit_mkdir(), *path = kit_path(dir, "case");
 	struct err err = { 0 };
 
 	(void)state;
-	assert_int_equal(case_play(dir, false, &err), -EIO);
-	kit_write(script, "nonsense\n");
-	assert_int_equal(case_play(dir, false, &err), -EINVAL);
-	kit_write(script, "guests 1\n0.000 heal\n");
-	assert_int_equal(case_play(dir, true, &err), -EIO);
-	kit_write(must, "then n1: lost\n");
-	assert_int_equal(case_play(dir, true, &err), -ENOMSG);
-	kit_write(must, "then heal\nnever lost\n");
-	kit_write(expected, "another story\n");
-	assert_int_equal(case_play(dir, false, &err), -ESTALE);
-	assert_int_equal(case_play(dir, true, &err), 0);
-	assert_int_equal(case_play(dir, false, &err), 0);
-	free(script);
-	free(expected);
-	free(must);
+	assert_int_equal(case_play(path, false, &err), -EIO);
+	assert_int_equal(play_text(path, "nonsense\n", false), -EINVAL);
+	assert_int_equal(play_text(path, "then heal\n" TAIL, false), -EINVAL);
+	assert_int_equal(play_text(path, HEAD TAIL, false), -EINVAL);
+	assert_int_equal(play_text(path, HEAD "then heal\n\nscript:\nnonsense\n\nstory:\n", false), -EINVAL);
+	assert_int_equal(play_text(path, HEAD "then heal\n\nstory:\n\nscript:\n", false), -EINVAL);
+	assert_int_equal(play_text(path, HEAD "then n1: lost\n" TAIL, true), -ENOMSG);
+	assert_int_equal(play_text(path, HEAD "then heal\nnever lost\n" TAIL "another story\n", false), -ESTALE);
+	assert_int_equal(case_play(path, true, &err), 0);
+	assert_int_equal(case_play(path, false, &err), 0);
+	free(path);
 	kit_rmdir(dir);
 }
 

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The cases of tests/sim/cases show all that tests/sim/cover lists, and each row of the state tables. A case claims what it
- * shows in its file "must"; of a row of the guests' or the nodes' table that is looked at in its story too. */
+ * shows; of a row of the guests' or the nodes' table that is looked at in its story too. What a case says never to happen is
+ * told in the story of another one: so that claim could fail. */
 #include "kit/kit.h"
 
 #include "base/map.h"
-#include "explore/must.h"
-#include "explore/script.h"
+#include "explore/case.h"
 #include "policy/apply/guest_states.h"
 #include "policy/apply/node_states.h"
 
+#include <ctype.h>
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -30,6 +31,7 @@ struct thing {
 struct cover {
 	struct map *things;	/* "KIND NAME" -> struct thing, owned */
 	size_t kinds[TROUBLE_KIND_MAX];	/* in how many scripts */
+	struct buf stories;	/* of all cases, with '#' in place of each number */
 	size_t complaints;
 };
 
@@ -111,12 +113,12 @@ static void add_tables(struct cover *c)
 
 /* ---- what a case shows ---- */
 
-/* "   12.3 s g1: running: why": the number of the guest ('g') or node ('n') that is something then, and what; 0: no such line. */
+/* "   12.3 s g1: running on n2": the number of the guest ('g') or node ('n') that is something then, and what; 0: no such line. */
 static int state_of(const char *line, char letter, int (*parse)(const char *), int *ret)
 {
 	char subject[16], word[32];
 
-	if (sscanf(line, " %*[0-9.] s %15[a-z0-9]: %31[a-z-]:", subject, word) != 2 || *subject != letter)
+	if (sscanf(line, " %*[0-9.] s %15[a-z0-9]: %31[a-z-]", subject, word) != 2 || *subject != letter)
 		return 0;
 	*ret = parse(word);
 	return *ret < 0 ? 0 : atoi(subject + 1) % 100;
@@ -173,57 +175,55 @@ static bool is_shown(const char *claim, const char *story)
 	return strcmp(table, "node") || (state >= 0 && ev >= 0 && is_row_shown(story, 'n', state, (int)node_next[state][ev]));
 }
 
-static void count_claims(struct cover *c, const struct must *must, const char *dir)
+static void count_claims(struct cover *c, const struct case_file *file, const char *name)
 {
-	_cleanup_(mem_freep) char *path = kit_path(dir, "log.expect");
-	_cleanup_(mem_freep) char *story = kit_read(path);
 	const struct must_line *line;
 
-	vec_each(line, &must->lines) {
+	vec_each(line, &file->must.lines) {
 		struct thing *t = line->kind == MUST_COVERS ? map_get(c->things, line->text) : NULL;
 
 		if (line->kind != MUST_COVERS)
 			continue;
 		if (!t)
 			complain(c, line->text, "a case covers what there is not");
-		else if (!is_shown(line->text, story))
-			complain(c, line->text, dir);
+		else if (!is_shown(line->text, file->story))
+			complain(c, line->text, name);
 		else
 			t->cases++;
 	}
 }
 
-static void count_troubles(struct cover *c, const char *dir)
+/* "g12: lost" becomes "g#: lost". */
+static void add_without_numbers(struct buf *out, const char *text)
 {
-	_cleanup_(mem_freep) char *path = kit_path(dir, "script");
-	struct script script;
-	struct err err = { 0 };
-	const struct trouble *t;
-
-	if (script_read(path, &script, &err) < 0)
-		fail_msg("%s", err.text);
-	vec_each(t, &script.troubles)
-		c->kinds[t->kind]++;
-	script_free(&script);
+	for (; *text; text++)
+		if (!isdigit((unsigned char)*text))
+			buf_char(out, *text);
+		else if (!isdigit((unsigned char)text[1]))
+			buf_char(out, '#');
 }
 
 static void look_at_case(struct cover *c, const char *name)
 {
-	_cleanup_(mem_freep) char *dir = kit_path(CASES, name);
-	_cleanup_(mem_freep) char *path = kit_path(dir, "must");
+	_cleanup_(mem_freep) char *path = kit_path(CASES, name);
 	struct err err = { 0 };
-	struct must must;
+	struct case_file file;
+	const struct trouble *t;
 
-	if (must_read(path, &must, &err) < 0) {
+	if (case_read(path, &file, &err) < 0) {
 		complain(c, err.text, name);
 		return;
 	}
-	count_claims(c, &must, dir);
-	count_troubles(c, dir);
-	must_free(&must);
+	count_claims(c, &file, name);
+	vec_each(t, &file.script.troubles)
+		c->kinds[t->kind]++;
+	add_without_numbers(&c->stories, file.story);
+	case_free(&file);
 }
 
-static void look_at_cases(struct cover *c)
+typedef void case_fn(struct cover *c, const char *name);
+
+static void each_case(struct cover *c, case_fn *fn)
 {
 	DIR *dir = opendir(CASES);
 	struct dirent *entry;
@@ -231,8 +231,39 @@ static void look_at_cases(struct cover *c)
 	assert_non_null(dir);
 	while ((entry = readdir(dir)))
 		if (entry->d_name[0] != '.')
-			look_at_case(c, entry->d_name);
+			fn(c, entry->d_name);
 	closedir(dir);
+}
+
+/* True when some case tells what @claim says, of whatever guest or node. */
+static bool could_fail(const struct cover *c, const char *claim)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+	struct err err = { 0 };
+	struct must must;
+	int rc;
+
+	buf_str(&text, "then ");
+	add_without_numbers(&text, claim);
+	assert_int_equal(must_parse(buf_cstr(&text), &must, &err), 0);
+	rc = must_check(&must, buf_cstr(&c->stories), &err);
+	must_free(&must);
+	return rc == 0;
+}
+
+static void look_at_nevers(struct cover *c, const char *name)
+{
+	_cleanup_(mem_freep) char *path = kit_path(CASES, name);
+	const struct must_line *line;
+	struct err err = { 0 };
+	struct case_file file;
+
+	if (case_read(path, &file, &err) < 0)
+		return;	/* look_at_case has complained */
+	vec_each(line, &file.must.lines)
+		if (line->kind == MUST_NEVER && !could_fail(c, line->text))
+			complain(c, line->text, "no story has what a case says never to happen");
+	case_free(&file);
 }
 
 /* For those who draw: a case says which of the two it means. */
@@ -264,39 +295,35 @@ static void test_cover(void **state)
 	(void)state;
 	add_list(&c);
 	add_tables(&c);
-	look_at_cases(&c);
+	each_case(&c, look_at_case);
+	each_case(&c, look_at_nevers);
 	judge(&c);
 	map_free(c.things);
+	buf_free(&c.stories);
 	assert_int_equal(c.complaints, 0);
 }
 
-/* ---- a must that is not kept is told ---- */
+/* ---- a claim that does not hold is told ---- */
 
 static int check(const char *text, const char *story)
 {
-	char *dir = kit_mkdir(), *path = kit_path(dir, "must");
 	struct err err = { 0 };
 	struct must must;
-	int rc;
+	int rc = must_parse(text, &must, &err);
 
-	kit_write(path, text);
-	rc = must_read(path, &must, &err);
 	if (rc == 0) {
 		rc = must_check(&must, story, &err);
 		must_free(&must);
 	}
-	free(path);
-	kit_rmdir(dir);
 	return rc;
 }
 
 static void test_must(void **state)
 {
-	static const char story[] = "1.0 s n1: lost\n1.0 s g1: lost\n2.0 s g1: running\n";
+	static const char story[] = "1.0 s n1: lost\n1.0 s g1: lost on n1\n2.0 s \"g1: running: by chance\"\n2.0 s g1: running on n2\n";
 
 	(void)state;
-	assert_int_equal(check("covers rule L1\nthen n1: lost\nthen g1: running\nnever n2\n", story), 0);
-	assert_int_equal(check("# a remark\n\nthen g1: lost\n", story), 0);
+	assert_int_equal(check("covers rule L1\nthen n1: lost\nthen g1: running\nnever n3\n", story), 0);
 	assert_int_equal(check("then g1: running\nthen g1: lost\n", story), -ENOMSG);
 	assert_int_equal(check("then n1: lost\nthen n1: lost\n", story), -ENOMSG);
 	assert_int_equal(check("then n2: lost\n", story), -ENOMSG);
@@ -306,17 +333,37 @@ static void test_must(void **state)
 	assert_int_equal(check("then \n", story), -EINVAL);
 }
 
+/* A claim in quotes is about sentences only, and another one never is. */
+static void test_sentences(void **state)
+{
+	static const char story[] = "1.0 s n1: lost\n2.0 s \"g1: running: by chance\"\n3.0 s \"g2: waits\"\n";
+	struct buf kept = { 0 };
+	struct err err = { 0 };
+	struct must must;
+
+	(void)state;
+	assert_int_equal(check("then \"by chance\"\n", story), 0);
+	assert_int_equal(check("then by chance\n", story), -ENOMSG);
+	assert_int_equal(check("then \"n1: lost\"\n", story), -ENOMSG);
+	assert_int_equal(check("then n1: lost\nnever \"waits\"\n", story), -ENOMSG);
+	assert_int_equal(must_parse("then \"by chance\"\n", &must, &err), 0);
+	must_keep(&must, story, &kept);
+	assert_string_equal(buf_cstr(&kept), "1.0 s n1: lost\n2.0 s \"g1: running: by chance\"\n");
+	must_free(&must);
+	buf_free(&kept);
+}
+
 /* A story that does not show a row is told from one that does. */
 static void test_rows(void **state)
 {
-	static const char story[] = "   1.0 s g1: running: runs on n1\n   2.0 s n1: lost: it left\n   2.0 s g1: lost: n1 is lost\n"
-				    "   2.0 s g2: starting: on n2\n   3.0 s g1: recovering: n1\n";
+	static const char story[] = "   1.0 s g1: running on n1\n   2.0 s n1: lost\n   2.0 s g1: lost on n1, was running\n"
+				    "   2.0 s g2: starting on n2\n   3.0 s g1: recovering\n";
 
 	(void)state;
 	assert_true(is_shown("guest running/owner-lost", story));
 	assert_true(is_shown("guest lost/again", story));
 	assert_true(is_shown("guest stopped/granted", story));
-	assert_false(is_shown("guest lost/owner-back", "   1.0 s g1: lost: n1 is lost\n"));
+	assert_false(is_shown("guest lost/owner-back", "   1.0 s g1: lost on n1, was running\n"));
 	assert_false(is_shown("guest running/again", story));
 	assert_false(is_shown("guest starting/owner-lost", story));
 	assert_true(is_shown("node online/gone", story));
@@ -326,7 +373,8 @@ static void test_rows(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_cover), cmocka_unit_test(test_must), cmocka_unit_test(test_rows) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_cover), cmocka_unit_test(test_must), cmocka_unit_test(test_sentences),
+					   cmocka_unit_test(test_rows) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

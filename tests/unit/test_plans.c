@@ -13,9 +13,18 @@
 
 #define PLANS "tests/plans"
 
-/* ---- what is told in the folder where we are ---- */
+/*
+ * A case is one file: what it shows, in one sentence; claims; parts, each behind a line with its name and a colon.
+ *
+ *	because web1: n2: forbidden (line 1)
+ *
+ * claims that a step of web1 has this text in its column WHY. That column stands in no expected output, since most of it is the load of
+ * each node: worded anew it would change nearly all cases.
+ */
 
-/* A line of the file `plan`, as people would type it there. The rules are those in force, unless the line itself names them. */
+/* ---- what is told in the folder where the case's parts are ---- */
+
+/* A line of the part `plan`, as people would type it there. The rules are those in force, unless the line itself names them. */
 static void run_line(const char *line, struct buf *all)
 {
 	_cleanup_(buf_free) struct buf full = { 0 };
@@ -37,55 +46,186 @@ static char *run_lines(void)
 	return buf_take(&all);
 }
 
-typedef void case_fn(const char *name, void *ctx);
+/* ---- cases ---- */
 
-static int is_folder(const struct dirent *entry)
+struct plan_case {
+	const char *name;
+	char *path;	/* of its file, from the root on */
+	char *text;	/* all of that */
+	const char *expected;	/* in @text, up to its end */
+};
+
+typedef void case_fn(const struct plan_case *c, void *ctx);
+
+static int is_case(const struct dirent *entry)
 {
 	return entry->d_name[0] != '.' && strcmp(entry->d_name, "cover") != 0;
 }
 
-/* @fn is called in each folder. */
-static void each_case(case_fn *fn, void *ctx)
+/* Where the part begins, behind the line with its name; NULL: there is none. */
+static const char *find_part(const char *text, const char *name)
+{
+	_cleanup_(buf_free) struct buf line = { 0 };
+	const char *at;
+
+	buf_printf(&line, "\n\n%s:\n", name);
+	at = strstr(text, buf_cstr(&line));
+	return at ? at + line.len : NULL;
+}
+
+/* Into a file of its own, here. An empty line ends a part. */
+static void write_part(const char *text, const char *name, const char *file)
+{
+	const char *from = find_part(text, name), *end = from ? strstr(from, "\n\n") : NULL;
+	_cleanup_(buf_free) struct buf part = { 0 };
+
+	if (!from)
+		return;
+	assert_non_null(end);
+	buf_add(&part, from, (size_t)(end + 1 - from));
+	kit_write(file, buf_cstr(&part));
+}
+
+/* The first line is one sentence for people, and an empty line follows. */
+static bool begins_with_sentence(const char *text)
+{
+	size_t len = strcspn(text, "\n");
+
+	return len > 2 && text[len - 1] == '.' && !strncmp(text + len, "\n\n", 2);
+}
+
+/* @fn is called in a new folder with the case's parts. */
+static void with_parts(const struct plan_case *c, case_fn *fn, void *ctx)
 {
 	_cleanup_(mem_freep) char *home = getcwd(NULL, 0);
+	char *dir = kit_mkdir();
+
+	assert_int_equal(chdir(dir), 0);
+	write_part(c->text, "rules", "rules");
+	write_part(c->text, "cluster", "cluster.json");
+	write_part(c->text, "plan", "plan");
+	fn(c, ctx);
+	assert_int_equal(chdir(home), 0);
+	kit_rmdir(dir);
+}
+
+static void each_case(case_fn *fn, void *ctx)
+{
+	_cleanup_(mem_freep) char *home = getcwd(NULL, 0), *folder = kit_path(home, PLANS);
 	struct dirent **entries;
-	int n = scandir(PLANS, &entries, is_folder, alphasort);
+	int n = scandir(PLANS, &entries, is_case, alphasort);
 
 	assert_true(n > 0);
 	for (int i = 0; i < n; i++) {
-		_cleanup_(mem_freep) char *dir = kit_path(PLANS, entries[i]->d_name);
+		struct plan_case c = { .name = entries[i]->d_name, .path = kit_path(folder, entries[i]->d_name) };
 
-		assert_int_equal(chdir(dir), 0);
-		fn(entries[i]->d_name, ctx);
-		assert_int_equal(chdir(home), 0);
+		c.text = kit_read(c.path);
+		c.expected = find_part(c.text, "expected");
+		if (!begins_with_sentence(c.text) || !c.expected)
+			fail_msg("%s/%s: no sentence and an empty line at first, or no expected output at last", PLANS, c.name);
+		with_parts(&c, fn, ctx);
+		free(c.path);
+		free(c.text);
 		free(entries[i]);
 	}
 	free(entries);
 }
 
-/* One sentence for people: one line that ends with a full stop. */
-static void assert_has_sentence(const char *name)
-{
-	_cleanup_(mem_freep) char *text = kit_read("README");
-	size_t len = strlen(text);
+/* ---- the column WHY ---- */
 
-	if (len < 3 || strchr(text, '\n') != text + len - 1 || text[len - 2] != '.')
-		fail_msg("%s: its README is not one sentence", name);
+/* Where the columns begin in the lines of a table of steps; both 0 outside of one. */
+struct columns {
+	size_t what, why;
+};
+
+static void follow_columns(struct columns *c, const char *line)
+{
+	const char *what = strstr(line, " WHAT "), *why = strstr(line, " WHY");
+
+	if (!*line)
+		*c = (struct columns){ 0 };
+	else if (!strncmp(line, "AFTER ", 6) && what && why)
+		*c = (struct columns){ (size_t)(what + 1 - line), (size_t)(why + 1 - line) };
 }
 
-static void compare(const char *name, void *ctx)
+/* What is told, but for that column. */
+static char *without_whys(const char *told)
 {
-	_cleanup_(mem_freep) char *told = run_lines(), *expected = NULL;
+	_cleanup_(mem_freep) char *text = mem_strdup(told);
+	struct columns columns = { 0 };
+	struct buf out = { 0 };
+	char *rest = text, *line;
+
+	while ((line = strsep(&rest, "\n"))) {
+		size_t len = strlen(line);
+
+		follow_columns(&columns, line);
+		if (columns.why && len > columns.why)
+			len = columns.why;
+		while (columns.why && len && line[len - 1] == ' ')
+			len--;
+		buf_printf(&out, "%.*s%s", (int)len, line, rest ? "\n" : "");
+	}
+	return buf_take(&out);
+}
+
+/* @claim is "SUBJECT: TEXT". */
+static bool is_told_why(const char *told, const char *claim)
+{
+	_cleanup_(mem_freep) char *text = mem_strdup(told);
+	const char *reason = strstr(claim, ": ");
+	size_t len = reason ? (size_t)(reason - claim) : 0;
+	struct columns columns = { 0 };
+	char *rest = text, *line;
+
+	while (len && (line = strsep(&rest, "\n"))) {
+		follow_columns(&columns, line);
+		if (columns.why && strlen(line) > columns.why && !strncmp(line + columns.what, claim, len) &&
+		    line[columns.what + len] == ' ' && strstr(line + columns.why, reason + 2))
+			return true;
+	}
+	return false;
+}
+
+/* Lines between the sentence and the first part; any other than a claim is a mistake. */
+static bool claims_hold(const struct plan_case *c, const char *told)
+{
+	_cleanup_(mem_freep) char *text = mem_strdup(strchr(c->text, '\n') + 2);
+	static const char word[] = "because ";
+	char *rest = text, *line;
+	bool hold = true;
+
+	while ((line = strsep(&rest, "\n")) && *line && line[strlen(line) - 1] != ':') {
+		bool holds = !strncmp(line, word, strlen(word)) && is_told_why(told, line + strlen(word));
+
+		if (!holds)
+			print_error("%s/%s: no step has that reason: %s\n", PLANS, c->name, line);
+		hold &= holds;
+	}
+	return hold;
+}
+
+static void rewrite(const struct plan_case *c, const char *expected)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+
+	buf_printf(&text, "%.*s%s", (int)(c->expected - c->text), c->text, expected);
+	kit_write(c->path, buf_cstr(&text));
+}
+
+static void compare(const struct plan_case *c, void *ctx)
+{
+	_cleanup_(mem_freep) char *told = run_lines(), *shown = without_whys(told);
+	bool same = !strcmp(c->expected, shown);
 	int *failed = ctx;
 
-	assert_has_sentence(name);
-	if (getenv("DOMUS_GOLDEN_UPDATE"))
-		kit_write("expected", told);
-	expected = kit_read("expected");
-	if (!strcmp(expected, told))
-		return;
-	print_error("%s/%s: it tells\n%s", PLANS, name, told);
-	++*failed;
+	if (!same && getenv("DOMUS_GOLDEN_UPDATE")) {
+		rewrite(c, shown);
+		same = true;
+	}
+	if (!same)
+		print_error("%s/%s: it tells\n%s", PLANS, c->name, shown);
+	*failed += !claims_hold(c, told) || !same;
 }
 
 static void test_plans(void **state)
@@ -96,6 +236,20 @@ static void test_plans(void **state)
 	each_case(compare, &failed);
 	if (failed)
 		fail_msg("%d plans are told differently (make golden writes them anew)", failed);
+}
+
+static void test_whys(void **state)
+{
+	static const char told[] = "$ domus\nAFTER  WHAT  WHERE  WHY\n0 ms   a     n1     it must\n1 s    ab    n2     it may\n\nthe WHY\n";
+	_cleanup_(mem_freep) char *without = without_whys(told);
+
+	(void)state;
+	assert_string_equal(without, "$ domus\nAFTER  WHAT  WHERE\n0 ms   a     n1\n1 s    ab    n2\n\nthe WHY\n");
+	assert_true(is_told_why(told, "a: must"));
+	assert_true(is_told_why(told, "ab: may"));
+	assert_false(is_told_why(told, "a: may"));
+	assert_false(is_told_why(told, "a: n1"));
+	assert_false(is_told_why(told, "must"));
 }
 
 /* ---- what is shown ---- */
@@ -196,14 +350,14 @@ static void look_at_line(struct cover *c, const struct model *m, char *line)
 			show(c, verb, guest_state_text(g->state), "guest");
 }
 
-static void look(const char *name, void *ctx)
+static void look(const struct plan_case *a_case, void *ctx)
 {
 	_cleanup_(mem_freep) char *told = run_lines(), *plan = kit_read("plan"), *outline = kit_read("cluster.json");
 	_cleanup_(model_freep) struct model *m = NULL;
 	char *rest = plan, *line;
 	struct cover *c = ctx;
 
-	(void)name;
+	(void)a_case;
 	if (access("rules", R_OK) == 0)
 		look_at_rules(c, told);
 	assert_int_equal(outline_in(outline, strlen(outline), &m, NULL), 0);
@@ -301,7 +455,7 @@ static void test_cover(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_plans), cmocka_unit_test(test_cover) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_plans), cmocka_unit_test(test_whys), cmocka_unit_test(test_cover) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

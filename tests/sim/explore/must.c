@@ -2,11 +2,9 @@
  * What a case must show. */
 #include "must.h"
 
-#include "base/buf.h"
-
-#include <stdio.h>
 #include <stdbool.h>
 #include <stdlib.h>
+#include <string.h>
 
 void must_free(struct must *m)
 {
@@ -14,27 +12,16 @@ void must_free(struct must *m)
 	mem_freep(&m->text);
 }
 
-static int read_text(const char *path, struct buf *out, struct err *ret_err)
-{
-	FILE *f = fopen(path, "re");
-	int c;
-
-	if (!f)
-		return err_set(ret_err, -EIO, "cannot open %s", path);
-	while ((c = fgetc(f)) != EOF)
-		buf_char(out, (char)c);
-	fclose(f);
-	return 0;
-}
-
 static int parse_line(const char *line, struct must *m)
 {
 	static const struct {
 		const char *word;
 		enum must_kind kind;
-	} kinds[] = { { "covers ", MUST_COVERS }, { "then ", MUST_THEN }, { "never ", MUST_NEVER } };
+	} kinds[] = { { "covers ", MUST_COVERS },
+		      { "then ", MUST_THEN },
+		      { "never ", MUST_NEVER } };
 
-	if (!*line || *line == '#')
+	if (!*line)
 		return 0;
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
 		size_t len = strlen(kinds[i].word);
@@ -57,26 +44,21 @@ static bool shows(const struct must *m)
 	return false;
 }
 
-static int parse(struct must *m, const char *path, struct err *ret_err)
+static int parse(struct must *m, struct err *ret_err)
 {
 	char *rest = m->text;
 
 	for (char *line = strsep(&rest, "\n"); line; line = strsep(&rest, "\n"))
 		if (parse_line(line, m) < 0)
-			return err_set(ret_err, -EINVAL, "%s: not covers, then or never: %s", path, line);
-	return shows(m) ? 0 : err_set(ret_err, -EINVAL, "%s: shows nothing", path);
+			return err_set(ret_err, -EINVAL, "not covers, then or never: %s", line);
+	return shows(m) ? 0 : err_set(ret_err, -EINVAL, "it claims nothing of its story");
 }
 
-int must_read(const char *path, struct must *ret, struct err *ret_err)
+int must_parse(const char *text, struct must *ret, struct err *ret_err)
 {
-	struct must m = { 0 };
-	struct buf text = { 0 };
-	int rc = read_text(path, &text, ret_err);
+	struct must m = { .text = mem_strdup(text) };
+	int rc = parse(&m, ret_err);
 
-	if (rc < 0)
-		return rc;
-	m.text = buf_take(&text);
-	rc = parse(&m, path, ret_err);
 	if (rc < 0)
 		must_free(&m);
 	else
@@ -84,12 +66,36 @@ int must_read(const char *path, struct must *ret, struct err *ret_err)
 	return rc;
 }
 
-/* The end of the line in which @text first stands, or NULL. */
-static const char *below(const char *story, const char *text)
+/* A line of a story is a sentence of the product when quotes follow its time. */
+static bool is_sentence(const char *line, size_t len)
 {
-	const char *at = strstr(story, text);
+	const char *after_time = memmem(line, len, " s ", 3);
 
-	return at ? at + strcspn(at, "\n") : NULL;
+	return after_time && after_time[3] == '"';
+}
+
+/* True when the line has the claim's text, and both are in quotes or neither is. */
+static bool has(const char *line, size_t len, const char *claim)
+{
+	size_t size = strlen(claim);
+	bool quoted = size > 2 && claim[0] == '"' && claim[size - 1] == '"';
+
+	if (quoted != is_sentence(line, len))
+		return false;
+	return memmem(line, len, claim + quoted, size - 2 * (size_t)quoted) != NULL;
+}
+
+/* The end of the first line that has the claim's text, or NULL. */
+static const char *find_end(const char *story, const char *claim)
+{
+	while (*story) {
+		size_t len = strcspn(story, "\n");
+
+		if (has(story, len, claim))
+			return story + len;
+		story += len + (story[len] == '\n');
+	}
+	return NULL;
 }
 
 int must_check(const struct must *m, const char *story, struct err *ret_err)
@@ -98,13 +104,36 @@ int must_check(const struct must *m, const char *story, struct err *ret_err)
 	const char *at = story;
 
 	vec_each(line, &m->lines) {
-		if (line->kind == MUST_NEVER && below(story, line->text))
-			return err_set(ret_err, -ENOMSG, "the story has '%s', which it must not", line->text);
+		if (line->kind == MUST_NEVER && find_end(story, line->text))
+			return err_set(ret_err, -ENOMSG, "the story has '%s', which it must not",
+				       line->text);
 		if (line->kind != MUST_THEN)
 			continue;
-		at = below(at, line->text);
+		at = find_end(at, line->text);
 		if (!at)
-			return err_set(ret_err, -ENOMSG, "the story does not have, or not there: '%s'", line->text);
+			return err_set(ret_err, -ENOMSG,
+				       "the story does not have, or not there: '%s'", line->text);
 	}
 	return 0;
+}
+
+static bool is_claimed(const struct must *m, const char *line, size_t len)
+{
+	const struct must_line *claim;
+
+	vec_each(claim, &m->lines)
+		if (claim->kind == MUST_THEN && has(line, len, claim->text))
+			return true;
+	return false;
+}
+
+void must_keep(const struct must *m, const char *story, struct buf *out)
+{
+	while (*story) {
+		size_t len = strcspn(story, "\n");
+
+		if (!is_sentence(story, len) || is_claimed(m, story, len))
+			buf_printf(out, "%.*s\n", (int)len, story);
+		story += len + (story[len] == '\n');
+	}
 }

@@ -14,7 +14,7 @@ struct play {
 	const struct script *script;
 	struct outcome *out;
 	struct record *record;		/* or NULL */
-	size_t story_from;
+	size_t story_from, states_from;
 	int64_t since_us;		/* what the troubles' times count from */
 	struct env_timer *timer;	/* of the next trouble */
 };
@@ -87,6 +87,7 @@ static void collect(struct play *p)
 		return;
 	buf_str(&p->record->trace, world_trace(p->w));
 	buf_str(&p->record->story, world_story(p->w) + p->story_from);
+	buf_str(&p->record->states, world_states(p->w) + p->states_from);
 	buf_str(&p->record->points, world_points(p->w));
 }
 
@@ -96,6 +97,7 @@ static void set_up(struct play *p)
 			p->record && p->record->with_ledgers ? &p->record->ledgers : NULL);
 	p->since_us = world_now(p->w);
 	p->story_from = strlen(world_story(p->w));
+	p->states_from = strlen(world_states(p->w));
 	world_plan_crash(p->w, &p->script->plan);
 }
 
@@ -163,6 +165,7 @@ void record_free(struct record *r)
 {
 	buf_free(&r->trace);
 	buf_free(&r->story);
+	buf_free(&r->states);
 	buf_free(&r->ledgers);
 	buf_free(&r->points);
 }

@@ -23,6 +23,7 @@ struct outcome {
  */
 struct record {
 	struct buf trace, story, points;
+	struct buf states;		/* the story as world_states tells it */
 	bool with_ledgers;		/* asked for before it begins: */
 	struct buf ledgers;		/* see world_trace_ledgers */
 };

@@ -104,9 +104,21 @@ static int parse_line(const char *line, struct script *s, struct err *ret_err)
 	return rc;
 }
 
+/* Of a case the part that is its script; else all. */
+static char *script_in(const char *text)
+{
+	static const char begin[] = "\nscript:\n", end[] = "\nstory:\n";
+	const char *from = strstr(text, begin);
+	char *copy = mem_strdup(from ? from + strlen(begin) : text), *story = from ? strstr(copy, end) : NULL;
+
+	if (story)
+		*story = '\0';
+	return copy;
+}
+
 int script_parse(const char *text, struct script *ret, struct err *ret_err)
 {
-	_cleanup_(mem_freep) char *copy = mem_strdup(text);
+	_cleanup_(mem_freep) char *copy = script_in(text);
 	struct script s = { .seed = 1, .shape = { .nodes = 3, .guests = 4 } };
 	char *rest = copy;
 

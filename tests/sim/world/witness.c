@@ -6,6 +6,7 @@
 
 #include "cluster/ledger_priv.h"
 #include "deeds.h"
+#include "states.h"
 #include "engine/command.h"
 #include "engine/engine_priv.h"
 #include "world_priv.h"
@@ -44,6 +45,7 @@ struct witness {
 	struct ledger_voters voters;	/* the last record */
 	uint64_t told_event;		/* the last event that is in the world's story */
 	struct deeds deeds;
+	struct states *states;
 	struct map *owners;		/* guest -> struct owner: the last that had one; node 0 when nobody has */
 	VEC(struct told) told;		/* not yet looked at */
 	VEC(struct fresh) fresh;	/* likewise */
@@ -66,6 +68,7 @@ struct witness *witness_new(void)
 	x->state = state_new();
 	x->applied = map_new(NULL);
 	x->owners = map_new(free);
+	x->states = states_new();
 	return x;
 }
 
@@ -86,6 +89,7 @@ void witness_free(struct witness *x)
 	buf_free(&x->bytes);
 	map_free(x->applied);
 	map_free(x->owners);
+	states_free(x->states);
 	vec_free(&x->log);
 	fresh_free(x);
 	vec_free(&x->fresh);
@@ -431,7 +435,7 @@ static void tell_events(struct world *w)
 	vec_each(event, &m->events) {
 		if (event->seq <= w->witness->told_event)
 			continue;
-		world_tell(w, event->subject, event->text);
+		world_tell_event(w, event->subject, event->text);
 		w->witness->told_event = event->seq;
 	}
 }
@@ -458,6 +462,7 @@ void witness_entry(struct world *w, const struct ledger_entry *e)
 	check_time(w, time_us);
 	deeds_after(&x->deeds, w, witness_model(x), c, c && r.fresh && !r.err.code);
 	tell_events(w);
+	states_look(x->states, w, witness_model(x), c && r.fresh && !r.err.code ? c : NULL, d.has_op ? &d.op : NULL);
 	if (c)
 		command_free(&d.c);
 }

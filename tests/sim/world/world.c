@@ -22,14 +22,35 @@ static void say(struct world *w, uint32_t node, const char *text)
 	buf_printf(&w->trace, "%s\n", text);
 }
 
-void world_tell(struct world *w, const char *subject, const char *text)
+/* Of @text what stands before a tab. */
+static void tell_in(struct world *w, struct buf *story, const char *subject, const char *text)
 {
 	int64_t tenths = env_now(&w->env).us / (US_PER_S / 10);
 
-	buf_printf(&w->story, "%5lld.%lld s ", (long long)(tenths / 10), (long long)(tenths % 10));
+	buf_printf(story, "%5lld.%lld s ", (long long)(tenths / 10), (long long)(tenths % 10));
 	if (subject)
-		buf_printf(&w->story, "%s: ", subject);
-	buf_printf(&w->story, "%s\n", text);
+		buf_printf(story, "%s: ", subject);
+	buf_printf(story, "%.*s\n", (int)strcspn(text, "\t"), text);
+}
+
+void world_tell_event(struct world *w, const char *subject, const char *text)
+{
+	_cleanup_(buf_free) struct buf quoted = { 0 };
+
+	buf_printf(&quoted, "\"%s: %s\"", subject, text);
+	tell_in(w, &w->story, subject, text);
+	tell_in(w, &w->states, NULL, buf_cstr(&quoted));
+}
+
+void world_tell_state(struct world *w, const char *subject, const char *text)
+{
+	tell_in(w, &w->states, subject, text);
+}
+
+void world_tell(struct world *w, const char *subject, const char *text)
+{
+	tell_in(w, &w->story, subject, text);
+	tell_in(w, &w->states, subject, text);
 }
 
 void world_note(struct world *w, const char *text)
@@ -256,6 +277,7 @@ void world_free(struct world *w)
 	venv_free(w->venv);
 	buf_free(&w->trace);
 	buf_free(&w->story);
+	buf_free(&w->states);
 	free(w);
 }
 
@@ -418,6 +440,11 @@ const char *world_trace(struct world *w)
 const char *world_story(struct world *w)
 {
 	return buf_cstr(&w->story);
+}
+
+const char *world_states(struct world *w)
+{
+	return buf_cstr(&w->states);
 }
 
 const char *world_broken(const struct world *w)

@@ -215,6 +215,8 @@ bool world_powered(const struct world *w, uint32_t node);
 const char *world_trace(struct world *w);
 /* What of it a person would tell: trouble, and each event of the cluster once. In tenths of a second. */
 const char *world_story(struct world *w);
+/* The same story, with the states that guests, nodes and volumes come to (states.h), and with the product's sentences in quotes. */
+const char *world_states(struct world *w);
 struct witness *world_witness(const struct world *w);
 /* The first promise that was broken, and how, before world_excused; NULL while all are kept (world_check.c). */
 const char *world_broken(const struct world *w);

@@ -157,7 +157,7 @@ struct world {
 	struct env_timer *ring_timer;
 	VEC(struct fence_run *) fences;
 	VEC(struct world_sent *) sent;	/* commands whose outcome nobody was told yet */
-	struct buf trace, story;
+	struct buf trace, story, states;
 	char broken[ERR_TEXT_MAX];	/* the first broken promise, or "" */
 	struct witness *witness;
 	struct scribe *scribe;		/* NULL: nobody wants to know */
@@ -176,8 +176,10 @@ struct world {
 	struct world_crashing crash;
 };
 
-/* world.c: a line of the story. @subject may be NULL. */
+/* world.c: a line of both stories, or of one: an event in the product's words, or a state in the tests' own. @subject may be NULL. */
 void world_tell(struct world *w, const char *subject, const char *text);
+void world_tell_event(struct world *w, const char *subject, const char *text);
+void world_tell_state(struct world *w, const char *subject, const char *text);
 void world_befalls(struct world_node *n, const char *text);	/* into trace and story: what happens to a node, and its agent cannot say */
 
 /* world_host.c: between an agent and its surroundings */
