@@ -185,6 +185,7 @@ check-lab: all $(LAB_NEEDS)
 		--basetemp=$(abspath $(B))/pytest $(if $K,-k "$K") tests/lab
 
 lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a)
+	@$(PYTHON) tests/lint/layout.py
 	@$(PYTHON) tests/lint/lint.py --self-test
 	@$(PYTHON) tests/lint/lint.py --objects $(B)/obj \
 		$(foreach r,$(ROOMS),--room "$r:$($r.dir) $($r.inner:%=$($r.dir)/%):$($r.adapters):$($r.pure)")

@@ -8,9 +8,9 @@
 
 #include <string.h>
 
-#define AWAY_S	  30
-#define LIMIT_US  (3 * US_PER_S)	/* corosync waits for 5 s */
-#define SYSTEM_US (1 * US_PER_S)	/* systemd's answer */
+#define AWAY_S    30
+#define LIMIT_US  (3 * US_PER_S) /* corosync waits for 5 s */
+#define SYSTEM_US (1 * US_PER_S) /* systemd's answer */
 
 struct goodbye {
 	struct env env;
@@ -18,8 +18,8 @@ struct goodbye {
 	struct engine *engine;
 	goodbye_said_fn *said;
 	void *ctx;
-	struct child *asking;		/* systemd, about the host */
-	struct env_timer *limit;	/* armed while it is being said */
+	struct child *asking;    /* systemd, about the host */
+	struct env_timer *limit; /* armed while it is being said */
 };
 
 static void end(struct goodbye *g)
@@ -33,7 +33,8 @@ static void end(struct goodbye *g)
 
 static void too_late(void *ctx)
 {
-	log_warning("the cluster could not be told in time that this node leaves the ring: it may be fenced");
+	log_warning("the cluster could not be told in time that this node leaves the ring: it may "
+		    "be fenced");
 	end(ctx);
 }
 
@@ -41,7 +42,9 @@ static void applied(void *ctx, const struct err *err, uint64_t index)
 {
 	(void)index;
 	if (err->code)
-		log_warning("the cluster does not know that this node is about to leave the ring: %s", err->text);
+		log_warning(
+			"the cluster does not know that this node is about to leave the ring: %s",
+			err->text);
 	end(ctx);
 }
 
@@ -88,14 +91,17 @@ void goodbye_say(struct goodbye *g)
 		return;
 	env_timer(&g->env, &g->limit, LIMIT_US, too_late, g);
 	if (g->children.ops->spawn(g->children.ctx, &spec, system_says, g, &g->asking, &err) < 0)
-		tell(g);	/* without systemd nothing tells whether the host shuts down */
+		tell(g); /* without systemd nothing tells whether the host shuts down */
 }
 
-struct goodbye *goodbye_new(const struct env *env, const struct children *children, struct engine *engine, goodbye_said_fn *said, void *ctx)
+struct goodbye *goodbye_new(const struct env *env, const struct children *children,
+			    struct engine *engine, goodbye_said_fn *said, void *ctx)
 {
 	struct goodbye *g = mem_new(struct goodbye);
 
-	*g = (struct goodbye){ .env = *env, .children = *children, .engine = engine, .said = said, .ctx = ctx };
+	*g = (struct goodbye){
+		.env = *env, .children = *children, .engine = engine, .said = said, .ctx = ctx
+	};
 	return g;
 }
 

@@ -13,13 +13,14 @@ struct goodbye;
 typedef void goodbye_said_fn(void *ctx);
 
 /* @engine outlives it; @children too. */
-struct goodbye *goodbye_new(const struct env *env, const struct children *children, struct engine *engine, goodbye_said_fn *said, void *ctx);
+struct goodbye *goodbye_new(const struct env *env, const struct children *children,
+			    struct engine *engine, goodbye_said_fn *said, void *ctx);
 
 /*
  * Has it committed that this node is away for 30 s. Not while the host itself shuts down (it will not be back), nor when this node
  * cannot reach the majority. @said comes once for each call, within 3 s.
  */
 void goodbye_say(struct goodbye *g);
-void goodbye_free(struct goodbye *g);		/* accepts NULL */
+void goodbye_free(struct goodbye *g); /* accepts NULL */
 
 #endif

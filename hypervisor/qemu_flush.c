@@ -9,7 +9,7 @@
 #include <jansson.h>
 #include <string.h>
 
-#define FIRST_US (60 * US_PER_S)	/* a disk that takes longer is not waited for */
+#define FIRST_US (60 * US_PER_S) /* a disk that takes longer is not waited for */
 #define PAUSE_US (5 * US_PER_S)
 
 static void ended(struct domain *d)
@@ -57,11 +57,11 @@ static void nodes_known(void *ctx, const struct err *err, const struct json_t *d
 	struct err failed;
 	size_t i, n = 2;
 
-	json_array_foreach (data, i, node)
-		if (is_written(node) && n < ARRAY_SIZE(argv) - 1)
-			argv[n++] = qmp_str(node, "file");
+	json_array_foreach(data, i, node) if (is_written(node) && n < ARRAY_SIZE(argv) - 1)
+		argv[n++] = qmp_str(node, "file");
 	if (err->code || n == 2 || d->flush.child ||
-	    d->q->children.ops->spawn(d->q->children.ctx, &spec, synced, d, &d->flush.child, &failed) < 0)
+	    d->q->children.ops->spawn(d->q->children.ctx, &spec, synced, d, &d->flush.child,
+				      &failed) < 0)
 		ended(d);
 }
 

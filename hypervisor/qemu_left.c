@@ -24,7 +24,8 @@ static bool has_a_stream(const struct domain *d)
 
 void qemu_left_look(struct domain *d)
 {
-	if (d->pidfd >= 0 && !has_a_stream(d) && tcp_peers_look(d->info.pid, d->pidfd, &d->record.peers))
+	if (d->pidfd >= 0 && !has_a_stream(d) &&
+	    tcp_peers_look(d->info.pid, d->pidfd, &d->record.peers))
 		qemu_save_record(d, NULL);
 }
 
@@ -60,13 +61,16 @@ static void wait_for_connections(struct domain *d, int left, const struct tcp_pe
 	char text[TCP_PEER_TEXT], why[ERR_TEXT_MAX];
 
 	if (left < 0) {
-		snprintf(why, sizeof(why), "the kernel does not list its connections (%s): is the module tcp_diag there?",
+		snprintf(why, sizeof(why),
+			 "the kernel does not list its connections (%s): is the module tcp_diag "
+			 "there?",
 			 strerror(-left));
 	} else {
 		tcp_peer_text(one, text);
 		snprintf(why, sizeof(why),
-			 "the kernel still sends what it wrote to %s, and cannot end that connection (%s)", text,
-			 strerror(-error));
+			 "the kernel still sends what it wrote to %s, and cannot end that "
+			 "connection (%s)",
+			 text, strerror(-error));
 	}
 	env_timer(&d->q->env, &d->timer, AGAIN_US, end_connections, d);
 	tell_waiting(d, why);
@@ -76,7 +80,8 @@ static void end_connections(void *ctx)
 {
 	struct domain *d = ctx;
 	struct tcp_peer one = { 0 };
-	int error = 0, left = d->record.peers.n ? tcp_left_destroy(&d->record.peers, &one, &error) : 0;
+	int error = 0,
+	    left = d->record.peers.n ? tcp_left_destroy(&d->record.peers, &one, &error) : 0;
 
 	if (left == 0)
 		qemu_gone(d, d->end);

@@ -12,7 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#define CALLERS_MAX 8      /* that have connected and said nothing yet */
+#define CALLERS_MAX 8 /* that have connected and said nothing yet */
 #define BACKLOG     64
 #define MAGIC       "QEVM" /* with which each stream of QEMU begins */
 #define MAGIC_LEN   4

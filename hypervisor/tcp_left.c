@@ -69,7 +69,8 @@ bool tcp_peer_in(const char *text, struct tcp_peer *ret)
 	if (sscanf(text, "[%45[0-9a-f:.]]:%5u", address, &port) == 2) {
 		if (inet_pton(AF_INET6, address, &peer.address) != 1)
 			return false;
-	} else if (sscanf(text, "%45[0-9.]:%5u", address, &port) == 2 && inet_pton(AF_INET, address, &ipv4) == 1) {
+	} else if (sscanf(text, "%45[0-9.]:%5u", address, &port) == 2 &&
+		   inet_pton(AF_INET, address, &ipv4) == 1) {
 		set_ipv4(&peer, &ipv4);
 	} else {
 		return false;
@@ -85,7 +86,8 @@ bool tcp_peer_in(const char *text, struct tcp_peer *ret)
 static bool has(const struct tcp_peers *peers, const struct tcp_peer *peer)
 {
 	for (size_t i = 0; i < peers->n; i++)
-		if (peers->v[i].port == peer->port && IN6_ARE_ADDR_EQUAL(&peers->v[i].address, &peer->address))
+		if (peers->v[i].port == peer->port &&
+		    IN6_ARE_ADDR_EQUAL(&peers->v[i].address, &peer->address))
 			return true;
 	return false;
 }
@@ -127,8 +129,10 @@ static bool peer_of(int pidfd, int theirs, struct tcp_peer *ret)
 
 	if (fd < 0)
 		return false;
-	found = getsockopt(fd, SOL_SOCKET, SO_PROTOCOL, &protocol, &protocol_len) == 0 && protocol == IPPROTO_TCP &&
-		getpeername(fd, (struct sockaddr *)&address, &len) == 0 && peer_of_address(&address, ret);
+	found = getsockopt(fd, SOL_SOCKET, SO_PROTOCOL, &protocol, &protocol_len) == 0 &&
+		protocol == IPPROTO_TCP &&
+		getpeername(fd, (struct sockaddr *)&address, &len) == 0 &&
+		peer_of_address(&address, ret);
 	close(fd);
 	return found;
 }
@@ -152,7 +156,8 @@ bool tcp_peers_look(int pid, int pidfd, struct tcp_peers *peers)
 	snprintf(path, sizeof(path), "/proc/%d/fd", pid);
 	fds = opendir(path);
 	while (fds && (entry = readdir(fds)))
-		if (is_socket(dirfd(fds), entry->d_name) && peer_of(pidfd, atoi(entry->d_name), &peer))
+		if (is_socket(dirfd(fds), entry->d_name) &&
+		    peer_of(pidfd, atoi(entry->d_name), &peer))
 			is_new |= tcp_peers_add(peers, &peer);
 	if (fds)
 		closedir(fds);
@@ -187,7 +192,8 @@ static void take_if_left(const struct nlmsghdr *m, const struct tcp_peers *peers
 	const struct inet_diag_msg *s = NLMSG_DATA(m);
 	struct tcp_peer peer;
 
-	if (m->nlmsg_type != SOCK_DIAG_BY_FAMILY || m->nlmsg_len < NLMSG_LENGTH(sizeof(*s)) || s->idiag_inode)
+	if (m->nlmsg_type != SOCK_DIAG_BY_FAMILY || m->nlmsg_len < NLMSG_LENGTH(sizeof(*s)) ||
+	    s->idiag_inode)
 		return;
 	peer = peer_of_socket(s);
 	if (has(peers, &peer))
@@ -239,7 +245,9 @@ static int list_left(int fd, uint8_t family, const struct tcp_peers *peers, sock
  */
 static int destroy(int fd, const struct inet_diag_msg *s)
 {
-	struct request request = { .body = { .sdiag_family = s->idiag_family, .idiag_states = MAY_SEND, .id = s->id } };
+	struct request request = {
+		.body = { .sdiag_family = s->idiag_family, .idiag_states = MAY_SEND, .id = s->id }
+	};
 	char buffer[1024];
 	const struct nlmsghdr *m = (const void *)buffer;
 	int r = ask(fd, &request, SOCK_DESTROY, NLM_F_ACK);

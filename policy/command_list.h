@@ -25,7 +25,8 @@ COMMAND(NODE_FENCE, node_fence, "node-fence", 0, "node")
 /* incarnation: exactly the life that is lost; text: the person who confirms it */
 COMMAND(NODE_CONFIRM_OFF, node_confirm_off, "node-confirm-off", 0, "node incarnation text")
 /* name: the fence agent, "": none; trust, size and text as in FENCE_TRIED */
-COMMAND(NODE_FENCE_SET, node_fence_set, "node-fence-set", 0, "node name params power_on trust size text")
+COMMAND(NODE_FENCE_SET, node_fence_set, "node-fence-set", 0,
+	"node name params power_on trust size text")
 /* detail: the backend; text: its path */
 COMMAND(POOL_DEFINE, pool_define, "pool-define", 0, "name detail text")
 /* policy repeats these two when the node that was to do it is lost */
@@ -60,7 +61,8 @@ COMMAND(OPERATION_DROP, operation_drop, "operation-drop", 0, "operation")
  * text: the error; detail: OP_PREPARE_IN's address, or how OP_STOP ended (since level 5); stop_now: the fence agent had
  * to be killed; foreign: something that is not the volume's own lies in its place (since level 5)
  */
-COMMAND(REPORT_DONE, report_done, "report-done", 0, "name operation ok text detail size downtime_ms total_ms stop_now foreign")
+COMMAND(REPORT_DONE, report_done, "report-done", 0,
+	"name operation ok text detail size downtime_ms total_ms stop_now foreign")
 /* operation: OP_PREPARE_IN's id, which is the move's epoch */
 COMMAND(REPORT_LOADED, report_loaded, "report-loaded", 0, "name operation epoch")
 /* the target's half of a migration is gone */
@@ -123,7 +125,8 @@ COMMAND(IMAGE_EXPORT, volume_change, "image-export", 4, "pool name text format n
 /* people; from, at: a volume, and a snapshot of it or ""; text: its pool, if that is another one; ok: a thin copy */
 COMMAND(VOLUME_CLONE, volume_clone, "volume-clone", 4, "pool name from at text ok format size")
 /* text: the file; detail: its SHA-256 or ""; size: 0, or the least; node, incarnation: the one that sees the file */
-COMMAND(IMAGE_IMPORT, image_import, "image-import", 4, "pool name text detail format size node incarnation")
+COMMAND(IMAGE_IMPORT, image_import, "image-import", 4,
+	"pool name text detail format size node incarnation")
 /* people; gives up what can be given up of what is being done to the volume */
 COMMAND(VOLUME_CANCEL, volume_cancel, "volume-cancel", 4, "pool name")
 /* policy; another node goes on with what is being done to the volume */

@@ -19,7 +19,8 @@ int64_t device_off_us(const struct node *n)
 
 /* What tells one outlet from another, under today's names and those that fence agents had before. */
 static const char *const outlet_keys[][2] = {
-	{ "ip", "ipaddr" }, { "ipport", "udpport" }, { "plug", "port" }, { "uuid", "uuid" }, { "switch", "switch" }, { "managed", "managed" },
+	{ "ip", "ipaddr" }, { "ipport", "udpport" }, { "plug", "port" },
+	{ "uuid", "uuid" }, { "switch", "switch" },  { "managed", "managed" },
 };
 
 struct params {
@@ -38,7 +39,8 @@ static const char *value_of(const struct params *p, const char *const names[2])
 static bool has_all_of(const struct params *a, const struct params *b)
 {
 	for (size_t i = 0; i < b->n; i++)
-		if (strcmp(value_of(a, (const char *const[]){ b->v[i].key, b->v[i].key }), b->v[i].value) != 0)
+		if (strcmp(value_of(a, (const char *const[]){ b->v[i].key, b->v[i].key }),
+			   b->v[i].value) != 0)
 			return false;
 	return true;
 }
@@ -52,7 +54,8 @@ void device_outlet(const struct node *n, char ret[static MODEL_TEXT_MAX])
 		const char *value = value_of(&p, outlet_keys[i]);
 
 		if (*value)
-			mem_strcpy(ret, MODEL_TEXT_MAX, SAY(ret, ret[0] ? " " : "", outlet_keys[i][0], "=", value));
+			mem_strcpy(ret, MODEL_TEXT_MAX,
+				   SAY(ret, ret[0] ? " " : "", outlet_keys[i][0], "=", value));
 	}
 }
 
@@ -67,8 +70,8 @@ static bool is_same_outlet(const struct params *a, const struct params *b)
 	return true;
 }
 
-const struct node *device_sharer(const struct model *m, uint32_t node, const char *agent, const struct fence_conf_param *params,
-				 size_t n_params)
+const struct node *device_sharer(const struct model *m, uint32_t node, const char *agent,
+				 const struct fence_conf_param *params, size_t n_params)
 {
 	const struct params mine = { params, n_params };
 	bool by_address = *value_of(&mine, outlet_keys[0]);
@@ -78,7 +81,8 @@ const struct node *device_sharer(const struct model *m, uint32_t node, const cha
 	while ((n = map_next(m->nodes, &it))) {
 		const struct params other = { n->fence_params.v, n->fence_params.n };
 
-		if (n->id != node && n->fence_agent[0] && (by_address || !strcmp(n->fence_agent, agent)) && is_same_outlet(&mine, &other))
+		if (n->id != node && n->fence_agent[0] &&
+		    (by_address || !strcmp(n->fence_agent, agent)) && is_same_outlet(&mine, &other))
 			return n;
 	}
 	return NULL;

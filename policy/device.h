@@ -8,10 +8,10 @@
 /* What a fence device is worth, as its own answers and the cluster's knowledge tell. */
 struct device_answer {
 	enum fence_trust trust;
-	bool off;			/* it says that its node is off */
-	bool denies_ring;		/* UNFIT because of that, though its node is in the ring */
-	uint32_t off_s;			/* seconds that its `off` may take; 0: not known */
-	char why[MODEL_TEXT_MAX];	/* why it is not trusted */
+	bool off;                 /* it says that its node is off */
+	bool denies_ring;         /* UNFIT because of that, though its node is in the ring */
+	uint32_t off_s;           /* seconds that its `off` may take; 0: not known */
+	char why[MODEL_TEXT_MAX]; /* why it is not trusted */
 };
 typedef void device_answer_fn(void *ctx, const struct device_answer *answer);
 
@@ -28,7 +28,7 @@ int64_t device_off_us(const struct node *n);
  * Another node than @node whose device switches the same outlet as @agent with @params: it would be switched off in that node's
  * place. NULL: none.
  */
-const struct node *device_sharer(const struct model *m, uint32_t node, const char *agent, const struct fence_conf_param *params,
-				 size_t n_params);
+const struct node *device_sharer(const struct model *m, uint32_t node, const char *agent,
+				 const struct fence_conf_param *params, size_t n_params);
 
 #endif

@@ -5,7 +5,7 @@
 #include "base/mono.h"
 
 #define FIRST_US (600 * US_PER_S)
-#define MOST_US	 (86400 * US_PER_S)
+#define MOST_US  (86400 * US_PER_S)
 
 static struct move_miss *find(const struct guest *g, uint32_t node)
 {

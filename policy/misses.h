@@ -11,6 +11,6 @@ int64_t miss_until(const struct guest *g, uint32_t node);
 
 /* One more failure, at the model's time. Not before level 5: the others would not know of it. */
 void miss_add(const struct model *m, struct guest *g, uint32_t node);
-void miss_forget(struct guest *g, uint32_t node);	/* 0: all */
+void miss_forget(struct guest *g, uint32_t node); /* 0: all */
 
 #endif

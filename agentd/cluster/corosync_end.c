@@ -15,7 +15,7 @@ struct corosync_end {
 	struct env env;
 	corosync_ending_fn *ending;
 	void *ctx;
-	corosync_cfg_handle_t cfg;	/* valid while @open */
+	corosync_cfg_handle_t cfg; /* valid while @open */
 	bool open, asked;
 	struct loop_fd *fd;
 	struct env_timer *retry;
@@ -65,7 +65,8 @@ static void ready(void *ctx, int fd, uint32_t revents)
 
 static cs_error_t open_cfg(struct corosync_end *c)
 {
-	static const corosync_cfg_callbacks_t callbacks = { .corosync_cfg_shutdown_callback = on_shutdown };
+	static const corosync_cfg_callbacks_t callbacks = { .corosync_cfg_shutdown_callback =
+								    on_shutdown };
 	cs_error_t rc = corosync_cfg_initialize(&c->cfg, &callbacks);
 	int fd;
 

@@ -14,6 +14,6 @@ typedef void corosync_ending_fn(void *ctx);
 struct corosync_end *corosync_end_new(struct loop *loop, corosync_ending_fn *ending, void *ctx);
 /* The answer. Does nothing when corosync does not wait for one. */
 void corosync_end_allow(struct corosync_end *c);
-void corosync_end_free(struct corosync_end *c);		/* accepts NULL */
+void corosync_end_free(struct corosync_end *c); /* accepts NULL */
 
 #endif

@@ -10,7 +10,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define DEVICE_MS 20000	/* in which a device has answered: the rest of the caller's time is the order's */
+#define DEVICE_MS \
+	20000 /* in which a device has answered: the rest of the caller's time is the order's */
 
 static int fence_param_add(void *ctx, const char *key, const char *value, struct err *ret_err)
 {
@@ -33,7 +34,7 @@ static int fence_param_add(void *ctx, const char *key, const char *value, struct
 struct setting {
 	struct api *api;
 	struct call *call;
-	struct command c;	/* owned */
+	struct command c; /* owned */
 };
 
 static struct setting *setting_of(struct api *api, const struct call *call)
@@ -97,7 +98,8 @@ static void set_late(void *ctx, struct call *call)
 {
 	struct device_answer a = { .trust = FENCE_SILENT };
 
-	snprintf(a.why, sizeof(a.why), "%s: its device does not answer within %d s", call->params.agent, DEVICE_MS / 1000);
+	snprintf(a.why, sizeof(a.why), "%s: its device does not answer within %d s",
+		 call->params.agent, DEVICE_MS / 1000);
 	set_or_refuse(setting_of(ctx, call), &a);
 }
 
@@ -114,7 +116,8 @@ static struct node device_of(const struct node *n, const struct command *c)
 	return device;
 }
 
-static void ask_then_set(struct api *api, struct call *call, const struct node *n, struct command *c)
+static void ask_then_set(struct api *api, struct call *call, const struct node *n,
+			 struct command *c)
 {
 	struct setting *s = mem_new(struct setting);
 	struct node device = device_of(n, c);
@@ -205,7 +208,8 @@ void api_fence_test(void *ctx, struct call *call)
 	if (!n)
 		return;
 	if (!n->fence_agent[0]) {
-		call_fail(call, REPLY_REFUSED, "%s: it has no fence device: see 'domus fence set --help'", n->name);
+		call_fail(call, REPLY_REFUSED,
+			  "%s: it has no fence device: see 'domus fence set --help'", n->name);
 	} else if (engine_device_ask(api->engine, n, tested, call, &err) < 0) {
 		call_fail(call, REPLY_REFUSED, "%s: %s", n->name, err.text);
 	} else {

@@ -160,7 +160,7 @@ int check_beginning(const struct corosync_settings *c, bool joins, const char *s
 	if (!c->known)
 		return 0;
 	check_names(c, joins, &found);
-	if (!found.n && *self && !name_is_fine(self))	/* "": it has not reached corosync yet */
+	if (!found.n && *self && !name_is_fine(self)) /* "": it has not reached corosync yet */
 		rc = err_set(ret_err, -EINVAL,
 			     "this node's agent has begun as \"%s\", which is no name: restart "
 			     "domus-agentd",

@@ -10,18 +10,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define LOOK_US	  (60 * US_PER_S)
+#define LOOK_US   (60 * US_PER_S)
 #define FIRST_US  (10 * US_PER_S)
-#define NEXT_US	  (1 * US_PER_S)	/* after an answer: others may be due */
-#define AGAIN_US  (3600 * US_PER_S)	/* one that answers */
-#define SILENT_US (600 * US_PER_S)	/* one that does not: people mend it, and want to see that */
-#define CALL_US	  (15 * US_PER_S)	/* for each answer: people wait for it */
+#define NEXT_US   (1 * US_PER_S)    /* after an answer: others may be due */
+#define AGAIN_US  (3600 * US_PER_S) /* one that answers */
+#define SILENT_US (600 * US_PER_S)  /* one that does not: people mend it, and want to see that */
+#define CALL_US   (15 * US_PER_S)   /* for each answer: people wait for it */
 
 /* A device that is being asked. Its address is what the trial knows the caller by. */
 struct asking {
 	struct exec *x;
 	uint32_t node;
-	struct fence_request request;	/* holds secrets: wiped at the end */
+	struct fence_request request; /* holds secrets: wiped at the end */
 	struct fence_trial *trial;
 	device_answer_fn *done;
 	void *ctx;
@@ -48,11 +48,13 @@ static const struct node *sharer(const struct asking *a)
 		STRCPY(params[i].key, a->request.params[i].key);
 		STRCPY(params[i].value, a->request.params[i].value);
 	}
-	return device_sharer(a->x->conf.model, a->node, a->request.agent, params, a->request.n_params);
+	return device_sharer(a->x->conf.model, a->node, a->request.agent, params,
+			     a->request.n_params);
 }
 
 /* What the device says, against what the cluster knows. */
-static void judge(const struct asking *a, const struct fence_finding *found, struct device_answer *ret)
+static void judge(const struct asking *a, const struct fence_finding *found,
+		  struct device_answer *ret)
 {
 	static const enum fence_trust trusts[] = {
 		[FENCE_VERDICT_ANSWERS] = FENCE_ANSWERS,
@@ -61,7 +63,9 @@ static void judge(const struct asking *a, const struct fence_finding *found, str
 	};
 	const struct node *n = model_node(a->x->conf.model, a->node), *other = sharer(a);
 
-	*ret = (struct device_answer){ .trust = trusts[found->verdict], .off = found->off, .off_s = found->off_s };
+	*ret = (struct device_answer){ .trust = trusts[found->verdict],
+				       .off = found->off,
+				       .off_s = found->off_s };
 	STRCPY(ret->why, found->why);
 	if (ret->trust == FENCE_UNFIT)
 		return;
@@ -71,7 +75,8 @@ static void judge(const struct asking *a, const struct fence_finding *found, str
 	} else if (ret->trust == FENCE_ANSWERS && found->off && n && is_in_ring(n)) {
 		ret->trust = FENCE_UNFIT;
 		ret->denies_ring = true;
-		STRCPY(ret->why, SAY("it says that ", n->name, " is off, but ", n->name, " is in the ring: it switches another outlet"));
+		STRCPY(ret->why, SAY("it says that ", n->name, " is off, but ", n->name,
+				     " is in the ring: it switches another outlet"));
 	}
 }
 
@@ -86,7 +91,8 @@ static void tried(void *ctx, const struct fence_finding *found)
 	end.done(end.ctx, &answer);
 }
 
-int exec_device_ask(struct exec *x, const struct node *n, device_answer_fn *done, void *ctx, struct err *ret_err)
+int exec_device_ask(struct exec *x, const struct node *n, device_answer_fn *done, void *ctx,
+		    struct err *ret_err)
 {
 	struct asking *a = mem_new(struct asking);
 
@@ -124,14 +130,16 @@ static bool is_mine_to_ask(const struct exec *x, const struct node *of, int64_t 
 	while (count < ARRAY_SIZE(able) && (n = map_next(x->conf.model->nodes, &it)))
 		if (n != of && node_online(n) && !n->arbiter && !n->leaving && !n->going)
 			able[count++] = n->id;
-	return count ? able[((size_t)(now / AGAIN_US) + of->id) % count] == x->node : of->id == x->node;
+	return count ? able[((size_t)(now / AGAIN_US) + of->id) % count] == x->node
+		     : of->id == x->node;
 }
 
 static bool is_due(const struct node *n, int64_t now)
 {
 	int64_t wait = n->device.trust == FENCE_SILENT ? SILENT_US : AGAIN_US;
 
-	return n->fence_agent[0] && !n->fence_operation && (n->device.trust == FENCE_UNTRIED || now - n->device.asked_us >= wait);
+	return n->fence_agent[0] && !n->fence_operation &&
+	       (n->device.trust == FENCE_UNTRIED || now - n->device.asked_us >= wait);
 }
 
 static void look(void *ctx);
@@ -140,8 +148,11 @@ static void answered(void *ctx, const struct device_answer *answer)
 {
 	struct exec *x = ctx;
 	const struct node *n = model_node(x->conf.model, x->device_asked.node);
-	struct command c = { .kind = CMD_FENCE_TRIED, .trust = answer->trust, .size = answer->off_s };
-	bool again = n && x->device_asked.denied && id_equal(&x->device_asked.life, &n->incarnation);
+	struct command c = { .kind = CMD_FENCE_TRIED,
+			     .trust = answer->trust,
+			     .size = answer->off_s };
+	bool again =
+		n && x->device_asked.denied && id_equal(&x->device_asked.life, &n->incarnation);
 
 	if (!n || n->device.set != x->device_asked.set)
 		return;
@@ -198,7 +209,8 @@ void devices_watch(struct exec *x)
 	bool rises = x->conf.model->level >= 5 && !x->devices_known;
 
 	if (!x->device_timer || rises)
-		env_timer(&x->conf.env, &x->device_timer, rises && x->synced ? NEXT_US : FIRST_US, look, x);
+		env_timer(&x->conf.env, &x->device_timer, rises && x->synced ? NEXT_US : FIRST_US,
+			  look, x);
 	x->devices_known = x->conf.model->level >= 5;
 }
 

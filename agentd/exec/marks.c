@@ -16,8 +16,8 @@ struct marking {
 	char identity[STORAGE_IDENTITY_MAX]; /* that it has then; "": none */
 	uint64_t reported; /* the revision of the pool whose identity the ledger was told */
 	bool busy;
-	uint64_t tried;	   /* the revision that was asked about last */
-	struct mono next;  /* the same one not before */
+	uint64_t tried;                     /* the revision that was asked about last */
+	struct mono next;                   /* the same one not before */
 	char instead[STORAGE_IDENTITY_MAX]; /* what is left there, and may be replaced */
 	char told[STORAGE_IDENTITY_MAX];    /* what was found there and complained about */
 };
@@ -29,7 +29,8 @@ static void tell_ledger(struct marking *m, const struct pool *p)
 {
 	struct command c = { .kind = CMD_POOL_KNOWN };
 
-	if (!strcmp(p->identity, m->identity) || !m->identity[0] || m->reported == p->revision || m->x->conf.model->level < 5 || !space_is_ours(m->x))
+	if (!strcmp(p->identity, m->identity) || !m->identity[0] || m->reported == p->revision ||
+	    m->x->conf.model->level < 5 || !space_is_ours(m->x))
 		return;
 	m->reported = p->revision;
 	STRCPY(c.name, p->name);
@@ -50,9 +51,14 @@ static void complain(struct marking *m, const struct pool *p, const struct stora
 	STRCPY(m->told, found->identity);
 	STRCPY(c.name, p->name);
 	if (found->where[0])
-		buf_printf(&text, "on %s: its folder is also that of another pool, or of another cluster. If it is not, remove this file: %s", node, found->where);
+		buf_printf(&text,
+			   "on %s: its folder is also that of another pool, or of another cluster. "
+			   "If it is not, remove this file: %s",
+			   node, found->where);
 	else
-		buf_printf(&text, "on %s: %s is another volume group than the one that it was made of", node, p->path);
+		buf_printf(&text,
+			   "on %s: %s is another volume group than the one that it was made of",
+			   node, p->path);
 	STRCPY(c.text, buf_cstr(&text));
 	x->conf.events->report(x->conf.ctx, &c);
 }
@@ -112,7 +118,8 @@ static void begin(struct marking *m, const struct pool *p)
 		m->told[0] = '\0';
 	m->tried = p->revision;
 	m->next = mono_add(env_now(&x->conf.env), AGAIN_US);
-	r = storage_identify(x->conf.storage, p->name, ours, m->instead[0] ? m->instead : NULL, marked, m, NULL);
+	r = storage_identify(x->conf.storage, p->name, ours, m->instead[0] ? m->instead : NULL,
+			     marked, m, NULL);
 	m->busy = r == 0;
 	if (r != -ENOTSUP)
 		return;
@@ -147,7 +154,10 @@ bool marks_forbid(const struct exec *x, const char *pool, struct err *ret_err)
 
 	if (!m || !m->told[0])
 		return false;
-	err_set(ret_err, -EBUSY, "pool %s: its place is also another pool's, or another cluster's, so nothing is changed there: see 'domus events'", pool);
+	err_set(ret_err, -EBUSY,
+		"pool %s: its place is also another pool's, or another cluster's, so nothing is "
+		"changed there: see 'domus events'",
+		pool);
 	return true;
 }
 
@@ -164,7 +174,8 @@ void marks_follow(struct exec *x)
 
 		if (m->revision == p->revision)
 			tell_ledger(m, p);
-		else if (!m->busy && (m->tried != p->revision || mono_diff_us(env_now(&x->conf.env), m->next) >= 0))
+		else if (!m->busy && (m->tried != p->revision ||
+				      mono_diff_us(env_now(&x->conf.env), m->next) >= 0))
 			begin(m, p);
 	}
 }

@@ -3,8 +3,8 @@
  * model. That can make nothing run twice. What people want of the guests stays as it was agreed on. */
 #include "exec_priv.h"
 
-#define LOOK_US	 (1 * US_PER_S)
-#define PRESS_US (15 * US_PER_S)	/* one that was still booting has not heard the button */
+#define LOOK_US  (1 * US_PER_S)
+#define PRESS_US (15 * US_PER_S) /* one that was still booting has not heard the button */
 
 /* In the run record of a guest's process (driver_ops.note): it ends because of this. No migration has such a number. */
 #define NOTE_NODE_DOWN (UINT64_C(1) << 62)
@@ -39,7 +39,8 @@ bool node_down_took_before(const struct exec *x, const char *guest, uint64_t epo
 /* One that stands still for a migration may be the target's already: nothing but the ledger can tell. */
 static bool may_end(enum domain_state s)
 {
-	return s == DOMAIN_RUNNING || s == DOMAIN_PAUSED || s == DOMAIN_IO_ERROR || s == DOMAIN_CREATED;
+	return s == DOMAIN_RUNNING || s == DOMAIN_PAUSED || s == DOMAIN_IO_ERROR ||
+	       s == DOMAIN_CREATED;
 }
 
 static void pressed(void *ctx, const struct err *err)
@@ -105,7 +106,10 @@ void exec_node_down(struct exec *x)
 void node_down_follow(struct exec *x)
 {
 	const struct node *n = model_node(x->conf.model, x->node);
-	struct command c = { .kind = CMD_NODE_SHUTDOWN, .node = x->node, .ok = true, .reason = "said on the node while it was alone" };
+	struct command c = { .kind = CMD_NODE_SHUTDOWN,
+			     .node = x->node,
+			     .ok = true,
+			     .reason = "said on the node while it was alone" };
 
 	if (x->down && n && !n->shutdown)
 		x->conf.events->report(x->conf.ctx, &c);

@@ -10,14 +10,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-void place_identity(const struct id *cluster, const struct pool *p, char ret[static STORAGE_IDENTITY_MAX])
+void place_identity(const struct id *cluster, const struct pool *p,
+		    char ret[static STORAGE_IDENTITY_MAX])
 {
 	char text[ID_TEXT_SIZE];
 
 	if (p->identity[0])
 		snprintf(ret, STORAGE_IDENTITY_MAX, "%s", p->identity);
 	else
-		snprintf(ret, STORAGE_IDENTITY_MAX, "%s:%" PRIu64, id_text(cluster, text), p->revision);
+		snprintf(ret, STORAGE_IDENTITY_MAX, "%s:%" PRIu64, id_text(cluster, text),
+			 p->revision);
 }
 
 /* The index behind this cluster's id; 0: it is not of this cluster. */
@@ -26,7 +28,9 @@ static uint64_t index_in(const struct id *cluster, const char *identity)
 	char text[ID_TEXT_SIZE];
 	size_t len = strlen(id_text(cluster, text));
 
-	return strncmp(identity, text, len) || identity[len] != ':' ? 0 : strtoull(identity + len + 1, NULL, 10);
+	return strncmp(identity, text, len) || identity[len] != ':'
+		       ? 0
+		       : strtoull(identity + len + 1, NULL, 10);
 }
 
 /* Of a server's disks the pool has a list, with commas between them. */
@@ -40,7 +44,8 @@ static bool names(const char *list, const char *identity)
 	return false;
 }
 
-static const struct pool *pool_of(const struct model *m, const struct id *cluster, const char *identity)
+static const struct pool *pool_of(const struct model *m, const struct id *cluster,
+				  const char *identity)
 {
 	char its[STORAGE_IDENTITY_MAX];
 	struct map_iter it = { 0 };
@@ -54,7 +59,8 @@ static const struct pool *pool_of(const struct model *m, const struct id *cluste
 	return NULL;
 }
 
-bool place_is_left(const struct model *m, const struct id *cluster, const struct pool *p, const char *found)
+bool place_is_left(const struct model *m, const struct id *cluster, const struct pool *p,
+		   const char *found)
 {
 	uint64_t index = index_in(cluster, found);
 
@@ -74,14 +80,16 @@ static bool same_server(enum net_kind kind, const char *a, const char *b)
 
 	if (!net_server_in(kind, a, &one) || !net_server_in(kind, b, &other))
 		return false;
-	return kind == NET_ISCSI ? !strcmp(one.target, other.target) : !strcmp(one.host, other.host) && one.port == other.port;
+	return kind == NET_ISCSI ? !strcmp(one.target, other.target)
+				 : !strcmp(one.host, other.host) && one.port == other.port;
 }
 
 static bool is_at(const struct pool *p, const struct pool_conf *conf)
 {
 	if (!same_kind(p->backend, conf->backend))
 		return false;
-	return !strcmp(p->path, conf->path) || (!strcmp(p->backend, "nbd") && same_server(NET_NBD, p->path, conf->path)) ||
+	return !strcmp(p->path, conf->path) ||
+	       (!strcmp(p->backend, "nbd") && same_server(NET_NBD, p->path, conf->path)) ||
 	       (!strcmp(p->backend, "iscsi") && same_server(NET_ISCSI, p->path, conf->path));
 }
 
@@ -92,29 +100,38 @@ static int check_paths(const struct model *m, const struct pool_conf *conf, stru
 
 	while ((p = map_next(m->pools, &it)))
 		if (strcmp(p->name, conf->name) && is_at(p, conf))
-			return err_set(ret_err, -EEXIST, "%s is pool %s already: in two pools its disks would have two names each", conf->path, p->name);
+			return err_set(ret_err, -EEXIST,
+				       "%s is pool %s already: in two pools its disks would have "
+				       "two names each",
+				       conf->path, p->name);
 	return 0;
 }
 
-static int check_mark(const struct model *m, const struct id *cluster, const struct pool_conf *conf, const struct storage_mark *mark,
-		      struct err *ret_err)
+static int check_mark(const struct model *m, const struct id *cluster, const struct pool_conf *conf,
+		      const struct storage_mark *mark, struct err *ret_err)
 {
 	const struct pool *p = pool_of(m, cluster, mark->identity);
 
 	if (p && !strcmp(p->name, conf->name))
 		return 0;
 	if (p && !mark->where[0])
-		return err_set(ret_err, -EEXIST, "%s is pool %s already, which knew it as %s", conf->path, p->name, p->path);
+		return err_set(ret_err, -EEXIST, "%s is pool %s already, which knew it as %s",
+			       conf->path, p->name, p->path);
 	if (p)
-		return err_set(ret_err, -EEXIST, "%s says that pool %s is there: a pool needs a folder of its own, not in that of another one, nor around it",
+		return err_set(ret_err, -EEXIST,
+			       "%s says that pool %s is there: a pool needs a folder of its own, "
+			       "not in that of another one, nor around it",
 			       mark->where, p->name);
 	if (!mark->where[0] || index_in(cluster, mark->identity))
 		return 0;
-	return err_set(ret_err, -EEXIST, "%s says that a pool of another cluster is there. If that cluster is no more: rm '%s'", mark->where, mark->where);
+	return err_set(ret_err, -EEXIST,
+		       "%s says that a pool of another cluster is there. If that cluster is no "
+		       "more: rm '%s'",
+		       mark->where, mark->where);
 }
 
-int place_check(const struct model *m, const struct id *cluster, const struct pool_conf *conf, const struct storage_mark *marks, size_t n,
-		struct err *ret_err)
+int place_check(const struct model *m, const struct id *cluster, const struct pool_conf *conf,
+		const struct storage_mark *marks, size_t n, struct err *ret_err)
 {
 	int r = check_paths(m, conf, ret_err);
 

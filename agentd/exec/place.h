@@ -11,19 +11,21 @@
 #include "storage/storage.h"
 
 /* What a folder of the pool is to say of itself. */
-void place_identity(const struct id *cluster, const struct pool *p, char ret[static STORAGE_IDENTITY_MAX]);
+void place_identity(const struct id *cluster, const struct pool *p,
+		    char ret[static STORAGE_IDENTITY_MAX]);
 
 /*
  * Whether a folder of pool @p that says @found can be told anew: that was left by a pool of this cluster which is gone. One of a later index may be a pool that this
  * node has not heard of yet.
  */
-bool place_is_left(const struct model *m, const struct id *cluster, const struct pool *p, const char *found);
+bool place_is_left(const struct model *m, const struct id *cluster, const struct pool *p,
+		   const char *found);
 
 /*
  * Whether a pool may be made at @conf, whose place has @marks: 0, or -EEXIST with a sentence that says what to do. A pool of the same name does not
  * count: whoever asks twice for the same gets it.
  */
-int place_check(const struct model *m, const struct id *cluster, const struct pool_conf *conf, const struct storage_mark *marks, size_t n,
-		struct err *ret_err);
+int place_check(const struct model *m, const struct id *cluster, const struct pool_conf *conf,
+		const struct storage_mark *marks, size_t n, struct err *ret_err);
 
 #endif

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define XML_MAX (256 * 1024)	/* the largest agent of Debian 12 writes 20 KiB */
+#define XML_MAX (256 * 1024) /* the largest agent of Debian 12 writes 20 KiB */
 
 static const char *const time_names[FENCE_TIMES] = {
 	[FENCE_DELAY] = "delay",
@@ -36,13 +36,16 @@ static uint32_t seconds_in(const char *text)
 	char *end;
 	long value = strtol(text, &end, 10);
 
-	return end == text || value < 0 ? 0 : value > FENCE_OFF_MAX_S ? FENCE_OFF_MAX_S : (uint32_t)value;
+	return end == text || value < 0  ? 0
+	       : value > FENCE_OFF_MAX_S ? FENCE_OFF_MAX_S
+					 : (uint32_t)value;
 }
 
 static void take_action(const xmlNode *action, struct fence_metadata *ret)
 {
 	ret->has_status |= attribute_is(action, "name", "status");
-	ret->cuts_storage |= attribute_is(action, "name", "on") && attribute_is(action, "automatic", "1");
+	ret->cuts_storage |=
+		attribute_is(action, "name", "on") && attribute_is(action, "automatic", "1");
 }
 
 static uint32_t default_of(const xmlNode *parameter)
@@ -51,7 +54,8 @@ static uint32_t default_of(const xmlNode *parameter)
 	uint32_t seconds = 0;
 
 	for (child = parameter->children; child; child = child->next) {
-		xmlChar *text = is(child, "content") ? xmlGetProp(child, (const xmlChar *)"default") : NULL;
+		xmlChar *text =
+			is(child, "content") ? xmlGetProp(child, (const xmlChar *)"default") : NULL;
 
 		seconds = text ? seconds_in((const char *)text) : seconds;
 		xmlFree(text);
@@ -66,7 +70,8 @@ static void take_parameter(const xmlNode *parameter, struct fence_metadata *ret)
 			ret->seconds[i] = default_of(parameter);
 }
 
-static void take_list(const xmlNode *list, const char *name, void (*take)(const xmlNode *, struct fence_metadata *),
+static void take_list(const xmlNode *list, const char *name,
+		      void (*take)(const xmlNode *, struct fence_metadata *),
 		      struct fence_metadata *ret)
 {
 	for (const xmlNode *child = list->children; child; child = child->next)
@@ -83,7 +88,8 @@ int fence_metadata_in(const char *xml, size_t len, struct fence_metadata *ret, s
 	int rc = 0;
 
 	if (!root || !is(root, "resource-agent"))
-		rc = err_set(ret_err, -EBADMSG, "what the fence agent says of itself cannot be read");
+		rc = err_set(ret_err, -EBADMSG,
+			     "what the fence agent says of itself cannot be read");
 	for (child = rc ? NULL : root->children; child; child = child->next) {
 		if (is(child, "actions"))
 			take_list(child, "action", take_action, &found);
@@ -96,7 +102,8 @@ int fence_metadata_in(const char *xml, size_t len, struct fence_metadata *ret, s
 	return rc;
 }
 
-uint32_t fence_seconds(const struct fence_metadata *m, enum fence_time which, const struct fence_param *params, size_t n)
+uint32_t fence_seconds(const struct fence_metadata *m, enum fence_time which,
+		       const struct fence_param *params, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
 		if (!strcmp(params[i].key, time_names[which]))
@@ -104,11 +111,14 @@ uint32_t fence_seconds(const struct fence_metadata *m, enum fence_time which, co
 	return m->seconds[which];
 }
 
-uint32_t fence_off_seconds(const struct fence_metadata *m, const struct fence_param *params, size_t n)
+uint32_t fence_off_seconds(const struct fence_metadata *m, const struct fence_param *params,
+			   size_t n)
 {
 	uint32_t sum = 0;
 
 	for (int i = 0; i < FENCE_TIMES; i++)
 		sum += fence_seconds(m, (enum fence_time)i, params, n);
-	return sum < FENCE_OFF_MIN_S ? FENCE_OFF_MIN_S : sum > FENCE_OFF_MAX_S ? FENCE_OFF_MAX_S : sum;
+	return sum < FENCE_OFF_MIN_S   ? FENCE_OFF_MIN_S
+	       : sum > FENCE_OFF_MAX_S ? FENCE_OFF_MAX_S
+				       : sum;
 }

@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SBD_PROGRAM "/usr/sbin/sbd"
-#define SBD_DEVICES_MAX 3	/* sbd itself takes no more */
+#define SBD_PROGRAM     "/usr/sbin/sbd"
+#define SBD_DEVICES_MAX 3 /* sbd itself takes no more */
 
 struct fence_trial {
 	struct fence_runner runner;
@@ -32,7 +32,8 @@ static void finish(struct fence_trial *t)
 	done(ctx, &finding);
 }
 
-static void conclude(struct fence_trial *t, enum fence_verdict verdict, const char *what, const char *why)
+static void conclude(struct fence_trial *t, enum fence_verdict verdict, const char *what,
+		     const char *why)
 {
 	struct err said;
 
@@ -42,7 +43,8 @@ static void conclude(struct fence_trial *t, enum fence_verdict verdict, const ch
 	finish(t);
 }
 
-static int ask(struct fence_trial *t, const char *action, const char *const *argv, fence_called_fn *answered, struct err *ret_err)
+static int ask(struct fence_trial *t, const char *action, const char *const *argv,
+	       fence_called_fn *answered, struct err *ret_err)
 {
 	const struct fence_call c = {
 		.agent = t->request.agent,
@@ -59,7 +61,8 @@ static int ask(struct fence_trial *t, const char *action, const char *const *arg
 }
 
 /* The next question; if it cannot even be put, the trial is over. */
-static void go_on(struct fence_trial *t, const char *action, const char *const *argv, fence_called_fn *answered)
+static void go_on(struct fence_trial *t, const char *action, const char *const *argv,
+		  fence_called_fn *answered)
 {
 	struct err err = { 0 };
 
@@ -93,7 +96,8 @@ static uint32_t msgwait_in(const char *dump)
 	uint32_t most = 0;
 
 	for (const char *at = dump; (at = strstr(at, word)); at++) {
-		unsigned long value = strtoul(at + sizeof(word) - 1 + strspn(at + sizeof(word) - 1, " :"), NULL, 10);
+		unsigned long value = strtoul(
+			at + sizeof(word) - 1 + strspn(at + sizeof(word) - 1, " :"), NULL, 10);
 
 		if (value <= FENCE_OFF_MAX_S && value > most)
 			most = (uint32_t)value;
@@ -111,12 +115,17 @@ static void on_sbd(void *ctx, int exit_status, const char *text)
 	uint32_t msgwait = exit_status == 0 ? msgwait_in(text) : 0, given;
 	char why[120];
 
-	given = fence_seconds(&(struct fence_metadata){ 0 }, FENCE_POWER, t->request.params, t->request.n_params);
+	given = fence_seconds(&(struct fence_metadata){ 0 }, FENCE_POWER, t->request.params,
+			      t->request.n_params);
 	if (!msgwait) {
-		conclude(t, FENCE_VERDICT_SILENT, "sbd does not say how long its device gives a node to die (msgwait)", exit_status ? text : "");
+		conclude(t, FENCE_VERDICT_SILENT,
+			 "sbd does not say how long its device gives a node to die (msgwait)",
+			 exit_status ? text : "");
 	} else if (given <= msgwait) {
-		snprintf(why, sizeof(why), "give power_timeout=%u or more: a node may live for %u s after the message (msgwait)", msgwait + 10,
-			 msgwait);
+		snprintf(why, sizeof(why),
+			 "give power_timeout=%u or more: a node may live for %u s after the "
+			 "message (msgwait)",
+			 msgwait + 10, msgwait);
 		conclude(t, FENCE_VERDICT_UNFIT, "its `off` ends before the node does", why);
 	} else {
 		go_on(t, "status", NULL, on_status);
@@ -155,11 +164,15 @@ static void on_metadata(void *ctx, int exit_status, const char *text)
 	} else if (fence_metadata_in(text, strlen(text), &t->metadata, &err) < 0) {
 		conclude(t, FENCE_VERDICT_SILENT, err.text, "");
 	} else if (t->metadata.cuts_storage) {
-		conclude(t, FENCE_VERDICT_UNFIT, "it cuts a node from its storage or network, and the node runs on", "take an agent that switches the power");
+		conclude(t, FENCE_VERDICT_UNFIT,
+			 "it cuts a node from its storage or network, and the node runs on",
+			 "take an agent that switches the power");
 	} else if (!t->metadata.has_status) {
-		conclude(t, FENCE_VERDICT_UNFIT, "it has no action `status`, so nobody can check that a node is off", "");
+		conclude(t, FENCE_VERDICT_UNFIT,
+			 "it has no action `status`, so nobody can check that a node is off", "");
 	} else {
-		t->finding.off_s = fence_off_seconds(&t->metadata, t->request.params, t->request.n_params);
+		t->finding.off_s =
+			fence_off_seconds(&t->metadata, t->request.params, t->request.n_params);
 		if (!strcmp(t->request.agent, "fence_sbd"))
 			ask_sbd(t);
 		else
@@ -167,8 +180,9 @@ static void on_metadata(void *ctx, int exit_status, const char *text)
 	}
 }
 
-struct fence_trial *fence_try(const struct fence_runner *runner, const struct fence_request *request, fence_tried_fn *done,
-			      void *ctx, struct err *ret_err)
+struct fence_trial *fence_try(const struct fence_runner *runner,
+			      const struct fence_request *request, fence_tried_fn *done, void *ctx,
+			      struct err *ret_err)
 {
 	struct fence_trial *t;
 

@@ -7,15 +7,15 @@
 
 enum fence_verdict {
 	FENCE_VERDICT_ANSWERS,
-	FENCE_VERDICT_SILENT,	/* no answer, or an error: `off` may work all the same */
-	FENCE_VERDICT_UNFIT,	/* this agent, or these parameters, can prove nothing */
+	FENCE_VERDICT_SILENT, /* no answer, or an error: `off` may work all the same */
+	FENCE_VERDICT_UNFIT,  /* this agent, or these parameters, can prove nothing */
 };
 
 struct fence_finding {
 	enum fence_verdict verdict;
-	bool off;		/* of ANSWERS: the device says that the node is off */
-	uint32_t off_s;		/* seconds that `off` may take, and `status` after it; 0: not known */
-	char why[ERR_TEXT_MAX];	/* unless ANSWERS: a sentence */
+	bool off;       /* of ANSWERS: the device says that the node is off */
+	uint32_t off_s; /* seconds that `off` may take, and `status` after it; 0: not known */
+	char why[ERR_TEXT_MAX]; /* unless ANSWERS: a sentence */
 };
 
 /* @finding is valid during the call only. */
@@ -29,8 +29,9 @@ typedef void fence_tried_fn(void *ctx, const struct fence_finding *finding);
  * before @done; @runner outlives it. cancel: @done will not be called; accepts NULL.
  */
 struct fence_trial;
-struct fence_trial *fence_try(const struct fence_runner *runner, const struct fence_request *request, fence_tried_fn *done,
-			      void *ctx, struct err *ret_err);
+struct fence_trial *fence_try(const struct fence_runner *runner,
+			      const struct fence_request *request, fence_tried_fn *done, void *ctx,
+			      struct err *ret_err);
 void fence_try_cancel(struct fence_trial *t);
 
 #endif

@@ -12,122 +12,178 @@
 
 METHOD(STATUS, status, "status", READ, "CLUSTER")
 METHOD(CHECK, check, "check", READ,
-       "{node, errors, warnings, notes, findings:[{severity, about, what, why, do}]}: what is set up unwisely on this node, and in the cluster as it sees it")
-METHOD(EVENTS, events, "events", READ, "{events:[{seq, index, time_us, subject, text}], last}; the newest, or those after a number",
+       "{node, errors, warnings, notes, findings:[{severity, about, what, why, do}]}: what is set "
+       "up unwisely on this node, and in the cluster as it sees it")
+METHOD(EVENTS, events, "events", READ,
+       "{events:[{seq, index, time_us, subject, text}], last}; the newest, or those after a number",
        MAY_NUMBER(after, 0, INT64_MAX), MAY_NUMBER(max, 1, PROTO_EVENTS_MAX))
 METHOD(EVENTS_WAIT, events_wait, "events.wait", READ,
-       "as events; answers when there is a newer one, when the model is past `index`, when the ledger's status has changed, or at the timeout",
-       NEEDS_NUMBER(after, 0, INT64_MAX), MAY_NUMBER(index, 0, INT64_MAX), MAY_NUMBER(timeout_ms, 1, PROTO_WAIT_MAX_MS))
-METHOD(WHY, why, "why", READ, "{name, state, desired, node, ready, reasons:[{index, time_us, text}]}", NEEDS_AS(NAME, "guest", name))
+       "as events; answers when there is a newer one, when the model is past `index`, when the "
+       "ledger's status has changed, or at the timeout",
+       NEEDS_NUMBER(after, 0, INT64_MAX), MAY_NUMBER(index, 0, INT64_MAX),
+       MAY_NUMBER(timeout_ms, 1, PROTO_WAIT_MAX_MS))
+METHOD(WHY, why, "why", READ,
+       "{name, state, desired, node, ready, reasons:[{index, time_us, text}]}",
+       NEEDS_AS(NAME, "guest", name))
 METHOD(REQUEST, request_outcome, "request", READ,
-       "what became of an order: {outcome:\"applied\", index}, {outcome:\"not-seen\"}, or the refusal that it met", NEEDS(TEXT, id))
+       "what became of an order: {outcome:\"applied\", index}, {outcome:\"not-seen\"}, or the "
+       "refusal that it met",
+       NEEDS(TEXT, id))
 METHOD(OUTLINE, outline, "outline", READ, "all that planning needs, without secrets")
 METHOD(ARM, arm, "arm", OPERATE, "policy fences, recovers and moves by itself again")
 METHOD(DISARM, disarm, "disarm", OPERATE, "policy keeps its hands off until `arm`")
 
-METHOD(CLUSTER_INIT, cluster_init, "cluster.init", OPERATE, "gives birth to a cluster on the node that is asked; answers when it is open",
+METHOD(CLUSTER_INIT, cluster_init, "cluster.init", OPERATE,
+       "gives birth to a cluster on the node that is asked; answers when it is open",
        NEEDS(NAME, name))
 METHOD(CLUSTER_JOIN, cluster_join, "cluster.join", OPERATE,
-       "asks to be let in; answers when the node is a voter and has caught up; an arbiter votes and owns nothing", MAY(BOOL, arbiter))
-METHOD(CLUSTER_LEAVE, cluster_leave, "cluster.leave", OPERATE, "that node, or the one that is asked; goes on until node.list does not have it",
+       "asks to be let in; answers when the node is a voter and has caught up; an arbiter votes "
+       "and owns nothing",
+       MAY(BOOL, arbiter))
+METHOD(CLUSTER_LEAVE, cluster_leave, "cluster.leave", OPERATE,
+       "that node, or the one that is asked; goes on until node.list does not have it",
        MAY(NODE, node))
 
 METHOD(NODE_LIST, node_list, "node.list", READ, "[NODE]")
 METHOD(NODE_SHOW, node_show, "node.show", READ, "NODE", NEEDS(NODE, node))
-METHOD(NODE_DRAIN, node_drain, "node.drain", OPERATE, "its guests leave it, and it takes none", NEEDS(NODE, node), AS_OF)
-METHOD(NODE_ACTIVATE, node_activate, "node.activate", OPERATE, "ends a drain or a shutdown", NEEDS(NODE, node))
+METHOD(NODE_DRAIN, node_drain, "node.drain", OPERATE, "its guests leave it, and it takes none",
+       NEEDS(NODE, node), AS_OF)
+METHOD(NODE_ACTIVATE, node_activate, "node.activate", OPERATE, "ends a drain or a shutdown",
+       NEEDS(NODE, node))
 METHOD(NODE_SHUTDOWN, node_shutdown, "node.shutdown", OPERATE,
-       "that node, or the one that is asked: its guests leave it as rules say, and it takes none in this life; stop: guests that would migrate "
+       "that node, or the one that is asked: its guests leave it as rules say, and it takes none "
+       "in this life; stop: guests that would migrate "
        "stop, and start elsewhere",
        MAY(NODE, node), MAY(BOOL, stop), AS_OF)
-METHOD(NODE_FENCE, node_fence, "node.fence", OPERATE, "switches its power off by its fence device", NEEDS(NODE, node))
-METHOD(NODE_CONFIRM_OFF, node_confirm_off, "node.confirm-off", OPERATE, "a person has seen that the lost node is off", NEEDS(NODE, node))
-METHOD(NODE_REMOVE, node_remove, "node.remove", OPERATE, "of one that is gone for good; goes on until node.list does not have it", NEEDS(NODE, node))
-METHOD(NODE_REPLACE, node_replace, "node.replace", OPERATE, "the same, and the successor votes in its place", NEEDS(NODE, node),
-       NEEDS(NAME, successor))
+METHOD(NODE_FENCE, node_fence, "node.fence", OPERATE, "switches its power off by its fence device",
+       NEEDS(NODE, node))
+METHOD(NODE_CONFIRM_OFF, node_confirm_off, "node.confirm-off", OPERATE,
+       "a person has seen that the lost node is off", NEEDS(NODE, node))
+METHOD(NODE_REMOVE, node_remove, "node.remove", OPERATE,
+       "of one that is gone for good; goes on until node.list does not have it", NEEDS(NODE, node))
+METHOD(NODE_REPLACE, node_replace, "node.replace", OPERATE,
+       "the same, and the successor votes in its place", NEEDS(NODE, node), NEEDS(NAME, successor))
 METHOD(FACTS_SET, facts_set, "facts.set", OPERATE,
-       "of a node or a guest: {name:text}, values as people write them: 2, true, [ssd, 10g], else a text; \"\" takes the fact away", MAY(NODE, node),
-       MAY_AS(NAME, "guest", name), NEEDS(OBJECT, facts))
+       "of a node or a guest: {name:text}, values as people write them: 2, true, [ssd, 10g], else "
+       "a text; \"\" takes the fact away",
+       MAY(NODE, node), MAY_AS(NAME, "guest", name), NEEDS(OBJECT, facts))
 
 METHOD(FENCE_LIST, fence_list, "fence.list", READ,
-       "[{node, agent, power_on, params:[key], trust, asked_us, off_s, why}]; the parameters' values are never told")
+       "[{node, agent, power_on, params:[key], trust, asked_us, off_s, why}]; the parameters' "
+       "values are never told")
 METHOD(FENCE_SET, fence_set, "fence.set", ROOT,
-       "asks the device and sets it; agent \"\": the node has none; params: {key:value}; force: though it does not answer", NEEDS(NODE, node),
-       NEEDS(TEXT, agent), MAY(OBJECT, params), MAY(BOOL, power_on), MAY(BOOL, force))
-METHOD(FENCE_TEST, fence_test, "fence.test", OPERATE, "asks the node's device now", NEEDS(NODE, node))
+       "asks the device and sets it; agent \"\": the node has none; params: {key:value}; force: "
+       "though it does not answer",
+       NEEDS(NODE, node), NEEDS(TEXT, agent), MAY(OBJECT, params), MAY(BOOL, power_on),
+       MAY(BOOL, force))
+METHOD(FENCE_TEST, fence_test, "fence.test", OPERATE, "asks the node's device now",
+       NEEDS(NODE, node))
 
 METHOD(POOL_LIST, pool_list, "pool.list", READ,
-       "[{name, backend, path, total, free, promised}]: bytes of its place, as a node told last (0: none has yet), and what its volumes may come to take")
+       "[{name, backend, path, total, free, promised}]: bytes of its place, as a node told last "
+       "(0: none has yet), and what its volumes may come to take")
 METHOD(POOL_CHECK, pool_check, "pool.check", READ,
-       "{pool, node, volumes, missing:[name], strange:[name], larger:[name], smaller:[name]}: what the node that is asked finds there, beside what the "
+       "{pool, node, volumes, missing:[name], strange:[name], larger:[name], smaller:[name]}: what "
+       "the node that is asked finds there, beside what the "
        "ledger says; volumes that are being worked at are left out",
        NEEDS(NAME, name))
-METHOD(POOL_CREATE, pool_create, "pool.create", ROOT, "the node that is asked must see the path", NEEDS(NAME, name), MAY(NAME, backend),
-       NEEDS(TEXT, path))
-METHOD(POOL_DELETE, pool_delete, "pool.delete", OPERATE, "no volume and no guest may be of it", NEEDS(NAME, name))
+METHOD(POOL_CREATE, pool_create, "pool.create", ROOT, "the node that is asked must see the path",
+       NEEDS(NAME, name), MAY(NAME, backend), NEEDS(TEXT, path))
+METHOD(POOL_DELETE, pool_delete, "pool.delete", OPERATE, "no volume and no guest may be of it",
+       NEEDS(NAME, name))
 
 METHOD(VOLUME_LIST, volume_list, "volume.list", READ, "[VOLUME]")
 METHOD(VOLUME_CREATE, volume_create, "volume.create", OPERATE,
-       "size in bytes; format: raw or qcow2; shared: for several guests at a time; ready when volume.list says so", POOL, NEEDS(NAME, name), SIZE,
-       MAY(NAME, format), MAY(BOOL, sparse), MAY(BOOL, shared))
-METHOD(VOLUME_DELETE, volume_delete, "volume.delete", OPERATE, "wipe: zero or discard", POOL, NEEDS(NAME, name), MAY(NAME, wipe))
-METHOD(VOLUME_RESIZE, volume_resize, "volume.resize", OPERATE, "to that many bytes", POOL, NEEDS(NAME, name), SIZE)
-METHOD(VOLUME_RENAME, volume_rename, "volume.rename", OPERATE, "gives it another name", POOL, NEEDS(NAME, name), NEEDS(NAME, to))
-METHOD(VOLUME_CLONE, volume_clone, "volume.clone", OPERATE, "name: of the copy; without from_pool both are of one pool", POOL, NEEDS(NAME, name),
-       NEEDS(NAME, from), MAY(NAME, from_pool), MAY(NAME, snapshot), MAY(NAME, format), MAY(BOOL, thin))
-METHOD(VOLUME_CANCEL, volume_cancel, "volume.cancel", OPERATE, "gives up a copy, an import or an export that is under way", POOL, NEEDS(NAME, name))
-METHOD(VOLUME_ADOPT, volume_adopt, "volume.adopt", ROOT, "what lies in the pool by that name, as the node that is asked sees it, is a volume from now on",
+       "size in bytes; format: raw or qcow2; shared: for several guests at a time; ready when "
+       "volume.list says so",
+       POOL, NEEDS(NAME, name), SIZE, MAY(NAME, format), MAY(BOOL, sparse), MAY(BOOL, shared))
+METHOD(VOLUME_DELETE, volume_delete, "volume.delete", OPERATE, "wipe: zero or discard", POOL,
+       NEEDS(NAME, name), MAY(NAME, wipe))
+METHOD(VOLUME_RESIZE, volume_resize, "volume.resize", OPERATE, "to that many bytes", POOL,
+       NEEDS(NAME, name), SIZE)
+METHOD(VOLUME_RENAME, volume_rename, "volume.rename", OPERATE, "gives it another name", POOL,
+       NEEDS(NAME, name), NEEDS(NAME, to))
+METHOD(VOLUME_CLONE, volume_clone, "volume.clone", OPERATE,
+       "name: of the copy; without from_pool both are of one pool", POOL, NEEDS(NAME, name),
+       NEEDS(NAME, from), MAY(NAME, from_pool), MAY(NAME, snapshot), MAY(NAME, format),
+       MAY(BOOL, thin))
+METHOD(VOLUME_CANCEL, volume_cancel, "volume.cancel", OPERATE,
+       "gives up a copy, an import or an export that is under way", POOL, NEEDS(NAME, name))
+METHOD(VOLUME_ADOPT, volume_adopt, "volume.adopt", ROOT,
+       "what lies in the pool by that name, as the node that is asked sees it, is a volume from "
+       "now on",
        POOL, NEEDS(NAME, name), MAY(BOOL, shared))
-METHOD(VOLUME_FORGET, volume_forget, "volume.forget", OPERATE, "it is no volume any more; what lies in the pool stays", POOL, NEEDS(NAME, name))
+METHOD(VOLUME_FORGET, volume_forget, "volume.forget", OPERATE,
+       "it is no volume any more; what lies in the pool stays", POOL, NEEDS(NAME, name))
 METHOD(SNAPSHOT_CREATE, snapshot_create, "snapshot.create", OPERATE,
-       "of a volume, or of all that a guest writes. Like all changes of a volume it goes on until `doing` is null; then `reason` says why it was not done, "
+       "of a volume, or of all that a guest writes. Like all changes of a volume it goes on until "
+       "`doing` is null; then `reason` says why it was not done, "
        "or nothing",
        OF_SNAPSHOT)
 METHOD(SNAPSHOT_DELETE, snapshot_delete, "snapshot.delete", OPERATE, "likewise", OF_SNAPSHOT)
 METHOD(SNAPSHOT_REVERT, snapshot_revert, "snapshot.revert", OPERATE, "likewise", OF_SNAPSHOT)
-METHOD(IMAGE_IMPORT, image_import, "image.import", ROOT, "a new volume of a file on the node that is asked, or of a web server's", POOL, NEEDS(NAME, name),
-       NEEDS(TEXT, path), MAY(NAME, format), MAY(TEXT, sha256))
-METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node that is asked", POOL, NEEDS(NAME, name), NEEDS(TEXT, path),
-       MAY(NAME, format))
+METHOD(IMAGE_IMPORT, image_import, "image.import", ROOT,
+       "a new volume of a file on the node that is asked, or of a web server's", POOL,
+       NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), MAY(TEXT, sha256))
+METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node that is asked",
+       POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format))
 
 METHOD(GUEST_LIST, guest_list, "guest.list", READ, "[GUEST]")
 METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
-       "GUEST and {uuid, revision, spec, epoch, facts, volumes, reasons, failures, stop_timeout_s, operation, domain, last_move}, where last_move is null or "
+       "GUEST and {uuid, revision, spec, epoch, facts, volumes, reasons, failures, stop_timeout_s, "
+       "operation, domain, last_move}, where last_move is null or "
        "{from, to, total_ms, downtime_ms, index, time_us} of the last migration that succeeded",
        NEEDS(NAME, name))
-METHOD(GUEST_DEFINE, guest_define, "guest.define", OPERATE, "spec: an object as in domus(8), or its text; {index, name}", NEEDS(OBJECT_OR_TEXT, spec))
-METHOD(GUEST_UNDEFINE, guest_undefine, "guest.undefine", OPERATE, "only when it is stopped or held", NEEDS(NAME, name))
-METHOD(GUEST_START, guest_start, "guest.start", OPERATE, "sets what is wanted; guest.show tells the rest; force: though rules speak against it",
+METHOD(GUEST_DEFINE, guest_define, "guest.define", OPERATE,
+       "spec: an object as in domus(8), or its text; {index, name}", NEEDS(OBJECT_OR_TEXT, spec))
+METHOD(GUEST_UNDEFINE, guest_undefine, "guest.undefine", OPERATE, "only when it is stopped or held",
+       NEEDS(NAME, name))
+METHOD(GUEST_START, guest_start, "guest.start", OPERATE,
+       "sets what is wanted; guest.show tells the rest; force: though rules speak against it",
        NEEDS(NAME, name), MAY_AS(NODE, "on", node), MAY(BOOL, force), AS_OF)
-METHOD(GUEST_STOP, guest_stop, "guest.stop", OPERATE, "likewise; now: without asking the guest", NEEDS(NAME, name), MAY(BOOL, now))
+METHOD(GUEST_STOP, guest_stop, "guest.stop", OPERATE, "likewise; now: without asking the guest",
+       NEEDS(NAME, name), MAY(BOOL, now))
 METHOD(GUEST_PAUSE, guest_pause, "guest.pause", OPERATE, "likewise", NEEDS(NAME, name))
 METHOD(GUEST_RESUME, guest_resume, "guest.resume", OPERATE, "likewise", NEEDS(NAME, name))
-METHOD(GUEST_MIGRATE, guest_migrate, "guest.migrate", OPERATE, "likewise", NEEDS(NAME, name), MAY_AS(NODE, "to", node), AS_OF)
-METHOD(GUEST_CLEAR, guest_clear, "guest.clear", OPERATE, "forgets its failures; a held one is tried anew", NEEDS(NAME, name))
-METHOD(GUEST_CONSOLE, guest_console, "guest.console", OPERATE, "{node, here, path}: of the serial console's socket, when it is on the node that is asked",
+METHOD(GUEST_MIGRATE, guest_migrate, "guest.migrate", OPERATE, "likewise", NEEDS(NAME, name),
+       MAY_AS(NODE, "to", node), AS_OF)
+METHOD(GUEST_CLEAR, guest_clear, "guest.clear", OPERATE,
+       "forgets its failures; a held one is tried anew", NEEDS(NAME, name))
+METHOD(GUEST_CONSOLE, guest_console, "guest.console", OPERATE,
+       "{node, here, path}: of the serial console's socket, when it is on the node that is asked",
        NEEDS(NAME, name))
 
-METHOD(POLICY_HISTORY, policy_history, "policy.history", READ, "[{by, index, time_us}], the newest last: that one is in force")
-METHOD(POLICY_SHOW, policy_show, "policy.show", READ, "{by, index, text, time_us}; version: its index", MAY_NUMBER_AS("version", index, 1, INT64_MAX))
+METHOD(POLICY_HISTORY, policy_history, "policy.history", READ,
+       "[{by, index, time_us}], the newest last: that one is in force")
+METHOD(POLICY_SHOW, policy_show, "policy.show", READ,
+       "{by, index, text, time_us}; version: its index",
+       MAY_NUMBER_AS("version", index, 1, INT64_MAX))
 METHOD(POLICY_SET, policy_set, "policy.set", OPERATE,
-       "the rules from now on (domus-rules(5)), all zones named; force: though they contradict themselves or the cluster", NEEDS(OBJECT_OR_TEXT, text),
-       MAY(BOOL, force), AS_OF)
+       "the rules from now on (domus-rules(5)), all zones named; force: though they contradict "
+       "themselves or the cluster",
+       NEEDS(OBJECT_OR_TEXT, text), MAY(BOOL, force), AS_OF)
 
 METHOD(LEDGER_STATUS, ledger_status, "ledger.status", READ, "LEDGER")
 METHOD(LEDGER_VERIFY, ledger_verify, "ledger.verify", OPERATE,
-       "all nodes compare their states after one entry: {index, differs, nodes:[{node, verdict, digest}]}, where verdict is \"same\", \"differs\" (from the "
+       "all nodes compare their states after one entry: {index, differs, nodes:[{node, verdict, "
+       "digest}]}, where verdict is \"same\", \"differs\" (from the "
        "majority; without one, all do) or \"no answer\"")
 METHOD(LEDGER_EXPORT, ledger_export, "ledger.export", ROOT,
-       "{cluster, cluster_id, node, current, index, term, digest, state_bytes, snapshot_bytes, part_bytes}; the whole state is kept for this connection and "
+       "{cluster, cluster_id, node, current, index, term, digest, state_bytes, snapshot_bytes, "
+       "part_bytes}; the whole state is kept for this connection and "
        "fetched by ledger.export.part")
-METHOD(LEDGER_EXPORT_PART, ledger_export_part, "ledger.export.part", ROOT, "{data}: up to part_bytes from `at` on, in hex; state: of its JSON",
+METHOD(LEDGER_EXPORT_PART, ledger_export_part, "ledger.export.part", ROOT,
+       "{data}: up to part_bytes from `at` on, in hex; state: of its JSON",
        NEEDS_NUMBER(at, 0, INT64_MAX), MAY(BOOL, state))
-METHOD(LEDGER_IMPORT_PART, ledger_import_part, "ledger.import.part", ROOT, "{bytes}: takes an export's snapshot, in hex, in order",
-       NEEDS_NUMBER(at, 0, INT64_MAX), NEEDS(OBJECT_OR_TEXT, data))
+METHOD(LEDGER_IMPORT_PART, ledger_import_part, "ledger.import.part", ROOT,
+       "{bytes}: takes an export's snapshot, in hex, in order", NEEDS_NUMBER(at, 0, INT64_MAX),
+       NEEDS(OBJECT_OR_TEXT, data))
 METHOD(LEDGER_IMPORT, ledger_import, "ledger.import", ROOT,
-       "gives birth to a cluster of what was sent on this connection, and answers as cluster.init; dry_run: {cluster, index, term, digest, nodes, guests, "
+       "gives birth to a cluster of what was sent on this connection, and answers as cluster.init; "
+       "dry_run: {cluster, index, term, digest, nodes, guests, "
        "guests_here, guests_away, volumes, pools}",
        NEEDS(TEXT, digest), MAY(BOOL, dry_run))
 METHOD(LEDGER_FORCE, ledger_force, "ledger.force", ROOT,
-       "opens the ledger here without these voters (names, by commas), of which a person has seen that they are off; answers when this node is current",
+       "opens the ledger here without these voters (names, by commas), of which a person has seen "
+       "that they are off; answers when this node is current",
        NEEDS(TEXT, verified_off))

@@ -14,10 +14,13 @@ int apply_node_away(struct model *m, const struct command *c, struct err *ret_er
 	if (!id_equal(&n->incarnation, &c->incarnation))
 		return err_set(ret_err, -ESTALE, "node %s: that was another life of it", n->name);
 	if (c->size > AWAY_MAX_S)
-		return err_set(ret_err, -EINVAL, "node %s: it cannot be away for longer than %d s", n->name, AWAY_MAX_S);
+		return err_set(ret_err, -EINVAL, "node %s: it cannot be away for longer than %d s",
+			       n->name, AWAY_MAX_S);
 	if (!c->size && !n->away_until_us)
 		return 0;
 	n->away_until_us = c->size ? m->time_us + (int64_t)c->size * US_PER_S : 0;
-	node_note(m, n, c->size ? SAY("its corosync restarts: it is not fenced for ", NUM(c->size), " s") : "stays in the ring");
+	node_note(m, n,
+		  c->size ? SAY("its corosync restarts: it is not fenced for ", NUM(c->size), " s")
+			  : "stays in the ring");
 	return 0;
 }

@@ -14,9 +14,11 @@ static void learn(struct model *m, struct node *n, const struct command *c)
 static int check_set(const struct node *n, const struct command *c, struct err *ret_err)
 {
 	if (c->name[0] && !name_is_fine(c->name))
-		return err_set(ret_err, -EINVAL, "fence set %s: '%s' is no name of an agent", n->name, c->name);
+		return err_set(ret_err, -EINVAL, "fence set %s: '%s' is no name of an agent",
+			       n->name, c->name);
 	if (c->params.n > MODEL_PARAMS_MAX)
-		return err_set(ret_err, -EINVAL, "fence set %s: more than %d parameters", n->name, MODEL_PARAMS_MAX);
+		return err_set(ret_err, -EINVAL, "fence set %s: more than %d parameters", n->name,
+			       MODEL_PARAMS_MAX);
 	return 0;
 }
 
@@ -40,7 +42,8 @@ int apply_node_fence_set(struct model *m, const struct command *c, struct err *r
 		if (c->trust)
 			learn(m, n, c);
 	}
-	node_note(m, n, c->name[0] ? SAY("is fenced by ", c->name) : "has no fence device any more");
+	node_note(m, n,
+		  c->name[0] ? SAY("is fenced by ", c->name) : "has no fence device any more");
 	return 0;
 }
 
@@ -53,14 +56,18 @@ int apply_fence_tried(struct model *m, const struct command *c, struct err *ret_
 	if (!n)
 		return -ENOENT;
 	if (!n->fence_agent[0] || n->device.set != c->epoch)
-		return err_set(ret_err, -ESTALE, "node %s: that was about another fence device", n->name);
+		return err_set(ret_err, -ESTALE, "node %s: that was about another fence device",
+			       n->name);
 	if (c->trust <= FENCE_UNTRIED || c->trust >= FENCE_TRUST_MAX)
-		return err_set(ret_err, -EINVAL, "node %s: the fence device has said nothing", n->name);
+		return err_set(ret_err, -EINVAL, "node %s: the fence device has said nothing",
+			       n->name);
 	before = n->device.trust;
 	learn(m, n, c);
 	if (before == c->trust || (c->trust == FENCE_ANSWERS && before == FENCE_UNTRIED))
 		n->revision = m->index;
 	else
-		node_note(m, n, c->trust == FENCE_ANSWERS ? "its fence device answers again" : SAY("ALARM: its fence device: ", c->text));
+		node_note(m, n,
+			  c->trust == FENCE_ANSWERS ? "its fence device answers again"
+						    : SAY("ALARM: its fence device: ", c->text));
 	return 0;
 }

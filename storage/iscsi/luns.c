@@ -11,10 +11,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define INITIATOR "iqn.2008-11.org.linux-kvm" /* as QEMU's tools call themselves: the server may let in nobody else */
-#define WAIT_S	  5
-#define LUNS_MAX  64
-#define ANSWER	  4096
+#define INITIATOR \
+	"iqn.2008-11.org.linux-kvm" /* as QEMU's tools call themselves: the server may let in nobody else */
+#define WAIT_S   5
+#define LUNS_MAX 64
+#define ANSWER   4096
 
 /* tgt and FreeBSD's ctld number the disks of each server alike, unless they are told otherwise. */
 static const struct {
@@ -51,7 +52,8 @@ bool luns_identity(const char *vendor, const char *serial, char ret[static 17])
 	if (!len)
 		return false;
 	for (size_t i = 0; i < ARRAY_SIZE(alike); i++)
-		if (!strncmp(vendor, alike[i].vendor, strlen(alike[i].vendor)) && !strncmp(serial, alike[i].serial, strlen(alike[i].serial)))
+		if (!strncmp(vendor, alike[i].vendor, strlen(alike[i].vendor)) &&
+		    !strncmp(serial, alike[i].serial, strlen(alike[i].serial)))
 			return false;
 	sum = add_text(add_text(sum, vendor, vendor_len), serial, len);
 	snprintf(ret, 17, "%016" PRIx64, sum);
@@ -82,17 +84,21 @@ static int use_password(struct iscsi_context *c, const struct net_disk *server, 
 static void *inquire(struct iscsi_context *c, int lun, int page, struct scsi_task **ret_task)
 {
 	*ret_task = iscsi_inquiry_sync(c, lun, page != 0, page, 255);
-	return *ret_task && (*ret_task)->status == SCSI_STATUS_GOOD ? scsi_datain_unmarshall(*ret_task) : NULL;
+	return *ret_task && (*ret_task)->status == SCSI_STATUS_GOOD
+		       ? scsi_datain_unmarshall(*ret_task)
+		       : NULL;
 }
 
 static void print_lun(struct iscsi_context *c, int lun, FILE *out)
 {
 	struct scsi_task *first, *second;
 	const struct scsi_inquiry_standard *disk = inquire(c, lun, 0, &first);
-	const struct scsi_inquiry_unit_serial_number *serial = inquire(c, lun, SCSI_INQUIRY_PAGECODE_UNIT_SERIAL_NUMBER, &second);
+	const struct scsi_inquiry_unit_serial_number *serial =
+		inquire(c, lun, SCSI_INQUIRY_PAGECODE_UNIT_SERIAL_NUMBER, &second);
 	char identity[17];
 
-	if (disk && disk->device_type == SCSI_INQUIRY_PERIPHERAL_DEVICE_TYPE_DIRECT_ACCESS && serial && serial->usn &&
+	if (disk && disk->device_type == SCSI_INQUIRY_PERIPHERAL_DEVICE_TYPE_DIRECT_ACCESS &&
+	    serial && serial->usn &&
 	    luns_identity(disk->vendor_identification, serial->usn, identity))
 		fprintf(out, "%s\n", identity);
 	if (first)
@@ -104,13 +110,16 @@ static void print_lun(struct iscsi_context *c, int lun, FILE *out)
 static int print_all(struct iscsi_context *c, FILE *out, struct err *ret_err)
 {
 	struct scsi_task *task = iscsi_reportluns_sync(c, 0, ANSWER);
-	const struct scsi_reportluns_list *list = task && task->status == SCSI_STATUS_GOOD ? scsi_datain_unmarshall(task) : NULL;
+	const struct scsi_reportluns_list *list =
+		task && task->status == SCSI_STATUS_GOOD ? scsi_datain_unmarshall(task) : NULL;
 
 	for (uint32_t i = 0; list && i < list->num && i < LUNS_MAX; i++)
 		print_lun(c, list->luns[i], out);
 	if (task)
 		scsi_free_scsi_task(task);
-	return list ? 0 : err_set(ret_err, -EIO, "it does not say which disks it has: %s", iscsi_get_error(c));
+	return list ? 0
+		    : err_set(ret_err, -EIO, "it does not say which disks it has: %s",
+			      iscsi_get_error(c));
 }
 
 int luns_print(const struct net_disk *server, FILE *out, struct err *ret_err)

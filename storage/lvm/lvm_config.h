@@ -19,8 +19,11 @@
 #define LVM_CONFIG \
 	"devices{scan_lvs=0 hints=\"none\"} backup{archive=0} global{test=0} " \
 	"log{report_command_log=0 command_names=0 verbose=0 silent=0 indent=0 prefix=\"  \"} " \
-	"report{output_format=\"basic\" compact_output=0 compact_output_cols=\"\" aligned=1 buffered=1 separator=\" \" " \
-	"list_item_separator=\",\" prefixes=0 quoted=1 columns_as_rows=0 binary_values_as_numeric=0 mark_hidden_devices=1 " \
-	"two_word_unknown_device=0 lvs_sort=\"vg_name,lv_name\" vgs_sort=\"vg_name\" pvs_sort=\"pv_name\" pvsegs_sort=\"pv_name,pvseg_start\"}"
+	"report{output_format=\"basic\" compact_output=0 compact_output_cols=\"\" aligned=1 " \
+	"buffered=1 separator=\" \" " \
+	"list_item_separator=\",\" prefixes=0 quoted=1 columns_as_rows=0 " \
+	"binary_values_as_numeric=0 mark_hidden_devices=1 " \
+	"two_word_unknown_device=0 lvs_sort=\"vg_name,lv_name\" vgs_sort=\"vg_name\" " \
+	"pvs_sort=\"pv_name\" pvsegs_sort=\"pv_name,pvseg_start\"}"
 
 #endif

@@ -25,7 +25,8 @@ struct deaf_server {
 
 static inline struct deaf_server deaf_server_new(int family)
 {
-	struct sockaddr_in ipv4 = { .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
+	struct sockaddr_in ipv4 = { .sin_family = AF_INET,
+				    .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
 	struct sockaddr_in6 ipv6 = { .sin6_family = AF_INET6, .sin6_addr = IN6ADDR_LOOPBACK_INIT };
 	struct deaf_server s = { .listens = socket(family, SOCK_STREAM | SOCK_CLOEXEC, 0) };
 	bool old = family == AF_INET;
@@ -47,9 +48,11 @@ static inline struct deaf_server deaf_server_new(int family)
 /* Connects and writes more than the server takes. */
 static inline int write_to(const struct deaf_server *s)
 {
-	struct sockaddr_in ipv4 = { .sin_family = AF_INET, .sin_port = htons(s->peer.port),
+	struct sockaddr_in ipv4 = { .sin_family = AF_INET,
+				    .sin_port = htons(s->peer.port),
 				    .sin_addr.s_addr = htonl(INADDR_LOOPBACK) };
-	struct sockaddr_in6 ipv6 = { .sin6_family = AF_INET6, .sin6_port = htons(s->peer.port),
+	struct sockaddr_in6 ipv6 = { .sin6_family = AF_INET6,
+				     .sin6_port = htons(s->peer.port),
 				     .sin6_addr = s->peer.address };
 	bool old = IN6_IS_ADDR_V4MAPPED(&s->peer.address);
 	int fd = socket(old ? AF_INET : AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);

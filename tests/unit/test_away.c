@@ -5,12 +5,15 @@
 #include "arena/arena.h"
 #include "policy/ha.h"
 
-#define ALL	  (N(1) | N(2) | N(3))
+#define ALL       (N(1) | N(2) | N(3))
 #define WITHOUT_1 (N(2) | N(3))
 
 static int says(struct arena *a, uint32_t node, uint64_t seconds)
 {
-	struct command c = { .kind = CMD_NODE_AWAY, .node = node, .incarnation = arena_life(a, node), .size = seconds };
+	struct command c = { .kind = CMD_NODE_AWAY,
+			     .node = node,
+			     .incarnation = arena_life(a, node),
+			     .size = seconds };
 
 	return arena_apply(a, &c);
 }
@@ -23,7 +26,7 @@ static struct arena *away(void)
 	a->m->level = 5;
 	arena_run(a, "web1", 128, 1);
 	assert_int_equal(says(a, 1, 30), 0);
-	arena_open(a, ALL, ALL);	/* a ring that forms anew for another reason */
+	arena_open(a, ALL, ALL); /* a ring that forms anew for another reason */
 	arena_open(a, WITHOUT_1, WITHOUT_1);
 	arena_wait(a, 29 * US_PER_S);
 	assert_int_equal(model_node(a->m, 1)->fence_operation, 0);
@@ -76,7 +79,9 @@ static void test_of_two(void **state)
 static void test_refused(void **state)
 {
 	struct arena *a = arena_new(2, false);
-	struct command old = { .kind = CMD_NODE_AWAY, .node = 1, .incarnation = { { 99 } }, .size = 30 };
+	struct command old = {
+		.kind = CMD_NODE_AWAY, .node = 1, .incarnation = { { 99 } }, .size = 30
+	};
 
 	(void)state;
 	a->m->level = 5;

@@ -28,7 +28,8 @@ static char *heading(const char *line)
 static bool has_verb(const char *shown, const char *verb)
 {
 	for (const char *at = shown; (at = strstr(at, verb)); at++)
-		if ((at == shown || at[-1] == ' ') && strchr(" ,", at[strlen(verb)]) && (at < shown + 2 || at[-2] == ','))
+		if ((at == shown || at[-1] == ' ') && strchr(" ,", at[strlen(verb)]) &&
+		    (at < shown + 2 || at[-2] == ','))
 			return true;
 	return false;
 }
@@ -60,9 +61,11 @@ static int check_verb(const char *manual, const struct cli_noun *noun, const str
 		return 1;
 	}
 	for (int o = 0; o < OPT_MAX; o++) {
-		if (!(verb->options & ~GENERAL & 1u << o) || strstr(buf_cstr(&shown), cli_options[o].name))
+		if (!(verb->options & ~GENERAL & 1u << o) ||
+		    strstr(buf_cstr(&shown), cli_options[o].name))
 			continue;
-		print_error("%s: domus %s: %s is missing\n", MANUAL, buf_cstr(&name), cli_options[o].name);
+		print_error("%s: domus %s: %s is missing\n", MANUAL, buf_cstr(&name),
+			    cli_options[o].name);
 		wrong++;
 	}
 	return wrong;

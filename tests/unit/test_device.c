@@ -17,7 +17,11 @@ static struct node *node(struct arena *a, uint32_t id)
 
 static int tried(struct arena *a, uint32_t id, enum fence_trust trust, const char *why)
 {
-	struct command c = { .kind = CMD_FENCE_TRIED, .node = id, .epoch = node(a, id)->device.set, .trust = trust, .size = 60 };
+	struct command c = { .kind = CMD_FENCE_TRIED,
+			     .node = id,
+			     .epoch = node(a, id)->device.set,
+			     .trust = trust,
+			     .size = 60 };
 
 	STRCPY(c.text, why);
 	return arena_apply(a, &c);
@@ -45,7 +49,9 @@ static void test_unfit(void **state)
 	assert_int_equal(node(a, 1)->fence_operation, 0);
 	arena_is(a, "web1", GUEST_LOST, 1);
 	assert_true(arena_said(a, "ALARM: its fence device: it cuts storage only"));
-	assert_non_null(strstr(arena_guest(a, "web1")->reasons.v[arena_guest(a, "web1")->reasons.n - 1].text, "its fence device proves nothing: power it off and say"));
+	assert_non_null(strstr(
+		arena_guest(a, "web1")->reasons.v[arena_guest(a, "web1")->reasons.n - 1].text,
+		"its fence device proves nothing: power it off and say"));
 	assert_int_equal(arena_apply(a, &fence), -EINVAL);
 	arena_free(a);
 }
@@ -63,7 +69,10 @@ static void test_silent(void **state)
 /* The fence operation's end, as its executor reports it. */
 static void fence_ends(struct arena *a, bool killed)
 {
-	struct command c = { .kind = CMD_REPORT_DONE, .operation = node(a, 1)->fence_operation, .stop_now = killed, .text = "no" };
+	struct command c = { .kind = CMD_REPORT_DONE,
+			     .operation = node(a, 1)->fence_operation,
+			     .stop_now = killed,
+			     .text = "no" };
 
 	assert_int_equal(arena_apply(a, &c), 0);
 	assert_int_equal(node(a, 1)->fence_operation, 0);
@@ -79,7 +88,7 @@ static void test_killed_off(void **state)
 
 		assert_true(deadline >= a->m->time_us + 120 * US_PER_S);
 		fence_ends(a, killed);
-		arena_apply(a, &wanted);	/* nor does a person's order shorten it */
+		arena_apply(a, &wanted); /* nor does a person's order shorten it */
 		arena_wait(a, 59 * US_PER_S);
 		assert_true((node(a, 1)->fence_operation != 0) == !killed);
 		arena_wait(a, 2 * US_PER_S);
@@ -92,8 +101,14 @@ static void test_killed_off(void **state)
 static void test_another_device(void **state)
 {
 	struct arena *a = arena_new(2, false);
-	struct command set = { .kind = CMD_NODE_FENCE_SET, .node = 1, .name = "fence_x", .trust = FENCE_ANSWERS, .size = 27 };
-	struct command late = { .kind = CMD_FENCE_TRIED, .node = 1, .trust = FENCE_UNFIT, .text = "no" };
+	struct command set = { .kind = CMD_NODE_FENCE_SET,
+			       .node = 1,
+			       .name = "fence_x",
+			       .trust = FENCE_ANSWERS,
+			       .size = 27 };
+	struct command late = {
+		.kind = CMD_FENCE_TRIED, .node = 1, .trust = FENCE_UNFIT, .text = "no"
+	};
 
 	(void)state;
 	a->m->level = 5;
@@ -113,7 +128,9 @@ static void test_same_outlet(void **state)
 		struct fence_conf_param params[3];
 		bool same;
 	} cases[] = {
-		{ "fence_apc", { { "ip", "10.0.0.9" }, { "plug", "3" }, { "username", "other" } }, true },
+		{ "fence_apc",
+		  { { "ip", "10.0.0.9" }, { "plug", "3" }, { "username", "other" } },
+		  true },
 		{ "fence_apc", { { "ipaddr", "10.0.0.9" }, { "port", "3" } }, true },
 		{ "fence_apc_snmp", { { "ip", "10.0.0.9" }, { "plug", "3" } }, true },
 		{ "fence_apc", { { "ip", "10.0.0.9" }, { "plug", "4" } }, false },
@@ -129,7 +146,8 @@ static void test_same_outlet(void **state)
 	vec_push(&n->fence_params, (struct fence_conf_param){ "ip", "10.0.0.9" });
 	vec_push(&n->fence_params, (struct fence_conf_param){ "plug", "3" });
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		const struct node *other = device_sharer(a->m, 1, cases[i].agent, cases[i].params, cases[i].params[2].key[0] ? 3 : 2);
+		const struct node *other = device_sharer(a->m, 1, cases[i].agent, cases[i].params,
+							 cases[i].params[2].key[0] ? 3 : 2);
 
 		assert_true((other == n) == cases[i].same);
 	}
@@ -140,8 +158,9 @@ static void test_same_outlet(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_unfit),	       cmocka_unit_test(test_silent),	  cmocka_unit_test(test_killed_off),
-		cmocka_unit_test(test_another_device), cmocka_unit_test(test_same_outlet),
+		cmocka_unit_test(test_unfit),       cmocka_unit_test(test_silent),
+		cmocka_unit_test(test_killed_off),  cmocka_unit_test(test_another_device),
+		cmocka_unit_test(test_same_outlet),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -12,7 +12,8 @@
 
 #define HOUR (3600 * US_PER_S)
 
-static const char metadata[] = "<resource-agent><actions><action name=\"on\"/><action name=\"off\"/><action name=\"status\"/></actions></resource-agent>";
+static const char metadata[] = "<resource-agent><actions><action name=\"on\"/><action "
+			       "name=\"off\"/><action name=\"status\"/></actions></resource-agent>";
 
 struct fix {
 	struct arena *a;
@@ -22,10 +23,10 @@ struct fix {
 	struct env_timer *answering;
 	fence_called_fn *done;
 	void *done_ctx;
-	bool about_itself;	/* the call under way is for metadata */
-	int status;		/* what the devices say */
+	bool about_itself; /* the call under way is for metadata */
+	int status;        /* what the devices say */
 	int asked;
-	struct command told;	/* the last report */
+	struct command told; /* the last report */
 	int reports;
 };
 
@@ -33,10 +34,12 @@ static void answer(void *ctx)
 {
 	struct fix *f = ctx;
 
-	f->done(f->done_ctx, f->about_itself ? 0 : f->status, f->about_itself ? metadata : "no route to host");
+	f->done(f->done_ctx, f->about_itself ? 0 : f->status,
+		f->about_itself ? metadata : "no route to host");
 }
 
-static int call(void *runner, const struct fence_call *c, fence_called_fn *done, void *ctx, struct err *ret_err)
+static int call(void *runner, const struct fence_call *c, fence_called_fn *done, void *ctx,
+		struct err *ret_err)
 {
 	struct fix *f = runner;
 	struct env env = venv_env(f->venv);
@@ -93,7 +96,11 @@ static void log_nothing(void *ctx, int priority, const char *text)
 	(void)ctx, (void)priority, (void)text;
 }
 
-static const struct exec_events events = { .report = report, .may_run = is_open, .ledger_us = ledger_us, .moved = nothing, .log = log_nothing };
+static const struct exec_events events = { .report = report,
+					   .may_run = is_open,
+					   .ledger_us = ledger_us,
+					   .moved = nothing,
+					   .log = log_nothing };
 
 /* Both clocks go on, a minute at a time. */
 static void pass(struct fix *f, int64_t us)

@@ -9,13 +9,17 @@
 #include <string.h>
 
 #define AGENT(on, others, parameters) \
-	"<?xml version=\"1.0\"?><resource-agent name=\"x\"><parameters>" parameters "</parameters><actions>" on others \
-	"</actions></resource-agent>"
-#define ON	"<action name=\"on\" automatic=\"0\"/>"
-#define FABRIC	"<action name=\"on\" on_target=\"1\" automatic=\"1\"/>"
-#define OTHERS	"<action name=\"off\"/><action name=\"status\"/>"
-#define TIME(name, seconds) "<parameter name=\"" name "\"><content type=\"second\" default=\"" seconds "\"/></parameter>"
-#define TIMES	TIME("delay", "0") TIME("login_timeout", "5") TIME("power_wait", "2") TIME("power_timeout", "20")
+	"<?xml version=\"1.0\"?><resource-agent name=\"x\"><parameters>" parameters \
+	"</parameters><actions>" on others "</actions></resource-agent>"
+#define ON     "<action name=\"on\" automatic=\"0\"/>"
+#define FABRIC "<action name=\"on\" on_target=\"1\" automatic=\"1\"/>"
+#define OTHERS "<action name=\"off\"/><action name=\"status\"/>"
+#define TIME(name, seconds) \
+	"<parameter name=\"" name "\"><content type=\"second\" default=\"" seconds \
+	"\"/></parameter>"
+#define TIMES \
+	TIME("delay", "0") \
+	TIME("login_timeout", "5") TIME("power_wait", "2") TIME("power_timeout", "20")
 
 struct answer {
 	int status;
@@ -26,34 +30,116 @@ struct answer {
 static const struct story {
 	const char *agent, *power_timeout;
 	struct answer answers[3];
-	const char *asked;	/* the actions, and a program's arguments */
+	const char *asked; /* the actions, and a program's arguments */
 	enum fence_verdict verdict;
 	bool off;
 	uint32_t off_s;
 	const char *why;
 } stories[] = {
-	{ "fence_ipmilan", NULL, { { 0, AGENT(ON, OTHERS, TIMES) }, { 0, "" } }, "metadata status ", FENCE_VERDICT_ANSWERS, false, 27, "" },
-	{ "fence_ipmilan", "60", { { 0, AGENT(ON, OTHERS, TIMES) }, { 2, "" } }, "metadata status ", FENCE_VERDICT_ANSWERS, true, 67, "" },
-	{ "fence_ipmilan", NULL, { { 0, AGENT(ON, OTHERS, TIMES) }, { 1, "Unable to connect" } }, "metadata status ", FENCE_VERDICT_SILENT, false, 27,
+	{ "fence_ipmilan",
+	  NULL,
+	  { { 0, AGENT(ON, OTHERS, TIMES) }, { 0, "" } },
+	  "metadata status ",
+	  FENCE_VERDICT_ANSWERS,
+	  false,
+	  27,
+	  "" },
+	{ "fence_ipmilan",
+	  "60",
+	  { { 0, AGENT(ON, OTHERS, TIMES) }, { 2, "" } },
+	  "metadata status ",
+	  FENCE_VERDICT_ANSWERS,
+	  true,
+	  67,
+	  "" },
+	{ "fence_ipmilan",
+	  NULL,
+	  { { 0, AGENT(ON, OTHERS, TIMES) }, { 1, "Unable to connect" } },
+	  "metadata status ",
+	  FENCE_VERDICT_SILENT,
+	  false,
+	  27,
 	  "Unable to connect" },
-	{ "fence_ipmilan", NULL, { { -1, "killed at its timeout" } }, "metadata ", FENCE_VERDICT_SILENT, false, 0, "killed" },
-	{ "fence_ipmilan", NULL, { { 0, "no XML" } }, "metadata ", FENCE_VERDICT_SILENT, false, 0, "cannot be read" },
-	{ "fence_ipmilan", NULL, { { 0, "<html><actions/></html>" } }, "metadata ", FENCE_VERDICT_SILENT, false, 0, "cannot be read" },
-	{ "fence_scsi", NULL, { { 0, AGENT(FABRIC, OTHERS, TIMES) } }, "metadata ", FENCE_VERDICT_UNFIT, false, 0, "the node runs on" },
-	{ "fence_ping", NULL, { { 0, AGENT(ON, "<action name=\"off\"/>", "") } }, "metadata ", FENCE_VERDICT_UNFIT, false, 0, "no action `status`" },
-	{ "fence_sbd", "80", { { 0, AGENT(ON, OTHERS, TIMES) }, { 0, "Timeout (loop)     : 1\nTimeout (msgwait)  : 60\n" }, { 0, "" } },
-	  "metadata /usr/sbin/sbd -d /dev/sdb -d /dev/sdc dump status ", FENCE_VERDICT_ANSWERS, false, 87, "" },
-	{ "fence_sbd", "60", { { 0, AGENT(ON, OTHERS, TIMES) }, { 0, "Timeout (msgwait)  : 10\nTimeout (msgwait)  : 60\n" } },
-	  "metadata /usr/sbin/sbd -d /dev/sdb -d /dev/sdc dump ", FENCE_VERDICT_UNFIT, false, 67, "power_timeout=70" },
-	{ "fence_sbd", NULL, { { 0, AGENT(ON, OTHERS, TIMES) }, { 0, "Timeout (msgwait)  : 10\n" } },
-	  "metadata /usr/sbin/sbd -d /dev/sdb -d /dev/sdc dump ", FENCE_VERDICT_UNFIT, false, 27, "power_timeout=20" },
-	{ "fence_sbd", "60", { { 0, AGENT(ON, OTHERS, TIMES) }, { 0, "==Header on disk /dev/sdb NOT dumped\n" } },
-	  "metadata /usr/sbin/sbd -d /dev/sdb -d /dev/sdc dump ", FENCE_VERDICT_SILENT, false, 67, "msgwait" },
+	{ "fence_ipmilan",
+	  NULL,
+	  { { -1, "killed at its timeout" } },
+	  "metadata ",
+	  FENCE_VERDICT_SILENT,
+	  false,
+	  0,
+	  "killed" },
+	{ "fence_ipmilan",
+	  NULL,
+	  { { 0, "no XML" } },
+	  "metadata ",
+	  FENCE_VERDICT_SILENT,
+	  false,
+	  0,
+	  "cannot be read" },
+	{ "fence_ipmilan",
+	  NULL,
+	  { { 0, "<html><actions/></html>" } },
+	  "metadata ",
+	  FENCE_VERDICT_SILENT,
+	  false,
+	  0,
+	  "cannot be read" },
+	{ "fence_scsi",
+	  NULL,
+	  { { 0, AGENT(FABRIC, OTHERS, TIMES) } },
+	  "metadata ",
+	  FENCE_VERDICT_UNFIT,
+	  false,
+	  0,
+	  "the node runs on" },
+	{ "fence_ping",
+	  NULL,
+	  { { 0, AGENT(ON, "<action name=\"off\"/>", "") } },
+	  "metadata ",
+	  FENCE_VERDICT_UNFIT,
+	  false,
+	  0,
+	  "no action `status`" },
+	{ "fence_sbd",
+	  "80",
+	  { { 0, AGENT(ON, OTHERS, TIMES) },
+	    { 0, "Timeout (loop)     : 1\nTimeout (msgwait)  : 60\n" },
+	    { 0, "" } },
+	  "metadata /usr/sbin/sbd -d /dev/sdb -d /dev/sdc dump status ",
+	  FENCE_VERDICT_ANSWERS,
+	  false,
+	  87,
+	  "" },
+	{ "fence_sbd",
+	  "60",
+	  { { 0, AGENT(ON, OTHERS, TIMES) },
+	    { 0, "Timeout (msgwait)  : 10\nTimeout (msgwait)  : 60\n" } },
+	  "metadata /usr/sbin/sbd -d /dev/sdb -d /dev/sdc dump ",
+	  FENCE_VERDICT_UNFIT,
+	  false,
+	  67,
+	  "power_timeout=70" },
+	{ "fence_sbd",
+	  NULL,
+	  { { 0, AGENT(ON, OTHERS, TIMES) }, { 0, "Timeout (msgwait)  : 10\n" } },
+	  "metadata /usr/sbin/sbd -d /dev/sdb -d /dev/sdc dump ",
+	  FENCE_VERDICT_UNFIT,
+	  false,
+	  27,
+	  "power_timeout=20" },
+	{ "fence_sbd",
+	  "60",
+	  { { 0, AGENT(ON, OTHERS, TIMES) }, { 0, "==Header on disk /dev/sdb NOT dumped\n" } },
+	  "metadata /usr/sbin/sbd -d /dev/sdb -d /dev/sdc dump ",
+	  FENCE_VERDICT_SILENT,
+	  false,
+	  67,
+	  "msgwait" },
 };
 
 struct fixture {
 	const struct story *story;
-	size_t n;		/* answered so far */
+	size_t n; /* answered so far */
 	char asked[256];
 	fence_called_fn *answer;
 	void *answer_ctx;
@@ -61,7 +147,8 @@ struct fixture {
 	struct fence_finding found;
 };
 
-static int run_call(void *runner, const struct fence_call *call, fence_called_fn *done, void *ctx, struct err *ret_err)
+static int run_call(void *runner, const struct fence_call *call, fence_called_fn *done, void *ctx,
+		    struct err *ret_err)
 {
 	struct fixture *f = runner;
 
@@ -96,7 +183,9 @@ static void on_tried(void *ctx, const struct fence_finding *found)
 
 static struct fence_trial *begin(struct fixture *f, const char *agent, const char *power_timeout)
 {
-	struct fence_request request = { .timeout_us = US_PER_S, .n_params = 1, .params = { { "devices", "/dev/sdb, /dev/sdc" } } };
+	struct fence_request request = { .timeout_us = US_PER_S,
+					 .n_params = 1,
+					 .params = { { "devices", "/dev/sdb, /dev/sdc" } } };
 	struct fence_runner runner = { &runner_ops, f };
 	struct err err;
 

@@ -10,7 +10,7 @@
 #include <string.h>
 
 #define GUESTS 8
-#define EACH (ARENA_MEMORY / GUESTS) /* together they are promised all that a node has */
+#define EACH   (ARENA_MEMORY / GUESTS) /* together they are promised all that a node has */
 
 static void name_of(unsigned int i, char ret[static 3])
 {
@@ -98,7 +98,7 @@ static void test_new_guest_needs_all_its_room(void **state)
 	assert_int_equal(arena_define(a, "big", ARENA_MEMORY - ROOM_QEMU_MIB + 1), 0);
 	assert_int_equal(arena_want(a, "big", DESIRED_RUNNING), -ENOSPC);
 	assert_non_null(strstr(a->err.text, "1024 MiB free, 1025 needed (116 for QEMU)"));
-	a->m->level = 4;	/* agents of the version before have to decide the same */
+	a->m->level = 4; /* agents of the version before have to decide the same */
 	assert_int_equal(arena_want(a, "big", DESIRED_RUNNING), 0);
 	arena_free(a);
 }
@@ -126,8 +126,10 @@ static void test_overhead(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_overfull_node_is_left_in_peace), cmocka_unit_test(test_overfull_node_refuses_no_guest),
-		cmocka_unit_test(test_lost_guests_need_all_their_room), cmocka_unit_test(test_new_guest_needs_all_its_room),
+		cmocka_unit_test(test_overfull_node_is_left_in_peace),
+		cmocka_unit_test(test_overfull_node_refuses_no_guest),
+		cmocka_unit_test(test_lost_guests_need_all_their_room),
+		cmocka_unit_test(test_new_guest_needs_all_its_room),
 		cmocka_unit_test(test_overhead),
 	};
 

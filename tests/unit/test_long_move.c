@@ -20,7 +20,9 @@ static void rule(struct world *w, const char *text)
 static void test_takes_its_time(void **state)
 {
 	struct world *w = cluster_new(31, 3);
-	struct command want = { .kind = CMD_GUEST_WANT, .name = "db1", .desired = DESIRED_RUNNING, .node = 1 };
+	struct command want = {
+		.kind = CMD_GUEST_WANT, .name = "db1", .desired = DESIRED_RUNNING, .node = 1
+	};
 	struct command drain = { .kind = CMD_NODE_DRAIN, .node = 1 };
 	struct err err;
 

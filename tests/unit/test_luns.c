@@ -31,7 +31,8 @@ static void test_says_nothing(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_identity), cmocka_unit_test(test_says_nothing) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_identity),
+					    cmocka_unit_test(test_says_nothing) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -30,7 +30,8 @@ struct fix {
 	struct buf said;
 };
 
-static int fake_open(void *shared, const struct pool_conf *conf, const struct storage_site *site, void **ret_ctx, struct err *ret_err)
+static int fake_open(void *shared, const struct pool_conf *conf, const struct storage_site *site,
+		     void **ret_ctx, struct err *ret_err)
 {
 	(void)conf, (void)site, (void)ret_err;
 	*ret_ctx = shared;
@@ -56,7 +57,8 @@ static void answer(void *ctx)
 	f->done(f->arg, &err, &f->mark, f->away || f->nothing ? 0 : 1);
 }
 
-static int fake_identify(void *ctx, const char *ours, const char *instead, storage_marks_fn *done, void *arg, struct err *ret_err)
+static int fake_identify(void *ctx, const char *ours, const char *instead, storage_marks_fn *done,
+			 void *arg, struct err *ret_err)
 {
 	struct fix *f = ctx;
 	struct env env = venv_env(f->venv);
@@ -65,7 +67,8 @@ static int fake_identify(void *ctx, const char *ours, const char *instead, stora
 	f->asked++;
 	f->done = done;
 	f->arg = arg;
-	if (f->mark.where[0] && !f->away && (!f->mark.identity[0] || (instead && !strcmp(instead, f->mark.identity))))
+	if (f->mark.where[0] && !f->away &&
+	    (!f->mark.identity[0] || (instead && !strcmp(instead, f->mark.identity))))
 		STRCPY(f->mark.identity, ours);
 	env_defer(&env, &f->soon, answer, f);
 	return 0;
@@ -115,13 +118,20 @@ static void take_report(void *ctx, const struct command *c)
 	assert_int_equal(arena_apply(f->a, &copy), 0);
 }
 
-static const struct exec_events events = { .report = take_report, .may_run = always, .ledger_us = ledger_us, .cluster = cluster, .moved = nothing, .log = log_nothing };
+static const struct exec_events events = { .report = take_report,
+					   .may_run = always,
+					   .ledger_us = ledger_us,
+					   .cluster = cluster,
+					   .moved = nothing,
+					   .log = log_nothing };
 
 /* A node of a cluster that speaks version 4, and a pool whose place says @mark. */
 static struct fix *begin(const char *mark, const char *where)
 {
 	struct fix *f = mem_new(struct fix);
-	struct command pool = { .kind = CMD_POOL_DEFINE, .name = "p", .detail = "fake", .text = "/srv/p" };
+	struct command pool = {
+		.kind = CMD_POOL_DEFINE, .name = "p", .detail = "fake", .text = "/srv/p"
+	};
 	struct exec_conf conf = { .events = &events, .ctx = f, .driver = { &driver_ops, f } };
 
 	f->a = arena_new(1, true);
@@ -130,7 +140,11 @@ static struct fix *begin(const char *mark, const char *where)
 	STRCPY(f->mark.identity, mark);
 	STRCPY(f->mark.where, where);
 	f->venv = venv_new(1);
-	f->backend = (struct storage_backend){ .name = "fake", .shared = f, .open = fake_open, .close = fake_close, .space = fake_space,
+	f->backend = (struct storage_backend){ .name = "fake",
+					       .shared = f,
+					       .open = fake_open,
+					       .close = fake_close,
+					       .space = fake_space,
 					       .identify = fake_identify };
 	f->backends[0] = &f->backend;
 	conf.env = venv_env(f->venv);
@@ -253,10 +267,8 @@ static void test_no_identity(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_marks_once),
-		cmocka_unit_test(test_later),
-		cmocka_unit_test(test_not_ours),
-		cmocka_unit_test(test_group),
+		cmocka_unit_test(test_marks_once),  cmocka_unit_test(test_later),
+		cmocka_unit_test(test_not_ours),    cmocka_unit_test(test_group),
 		cmocka_unit_test(test_no_identity),
 	};
 

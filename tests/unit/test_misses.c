@@ -42,18 +42,18 @@ static void test_another_one(void **state)
 	fails(a);
 	assert_true(miss_until(arena_guest(a, "web1"), first) == a->m->time_us + 10 * MINUTE);
 	arena_decide(a);
-	assert_int_equal(target(a), 5 - first);	/* at once */
+	assert_int_equal(target(a), 5 - first); /* at once */
 	fails(a);
 	arena_decide(a);
 	assert_int_equal(target(a), 0);
 	arena_wait(a, MINUTE);
-	assert_true(target(a) != 0);		/* the third try, though both have failed */
+	assert_true(target(a) != 0); /* the third try, though both have failed */
 	fails(a);
 	arena_wait(a, 5 * MINUTE);
 	assert_int_equal(target(a), 0);
 	assert_true(arena_said(a, "its migration failed too often"));
 	arena_wait(a, 16 * MINUTE);
-	assert_true(target(a) != 0);		/* what has failed is forgotten in time */
+	assert_true(target(a) != 0); /* what has failed is forgotten in time */
 	arena_free(a);
 }
 
@@ -67,7 +67,7 @@ static void test_longer_each_time(void **state)
 	assert_int_equal(arena_define(a, "web1", 128), 0);
 	g = arena_guest(a, "web1");
 	miss_add(a->m, g, 2);
-	assert_int_equal(g->misses.n, 0);	/* agents of level 4 do not know of it */
+	assert_int_equal(g->misses.n, 0); /* agents of level 4 do not know of it */
 	a->m->level = 5;
 	for (size_t i = 0; i < ARRAY_SIZE(minutes); i++) {
 		miss_add(a->m, g, 2);
@@ -90,7 +90,9 @@ static void test_recovery(void **state)
 	arena_fenced(a, 1, NULL);
 	arena_decide(a);
 	arena_is(a, "web1", GUEST_STARTING, 2);
-	assert_null(strstr(arena_guest(a, "web1")->reasons.v[arena_guest(a, "web1")->reasons.n - 1].text, "a migration there failed"));
+	assert_null(strstr(
+		arena_guest(a, "web1")->reasons.v[arena_guest(a, "web1")->reasons.n - 1].text,
+		"a migration there failed"));
 	arena_free(a);
 }
 

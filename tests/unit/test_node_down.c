@@ -23,7 +23,9 @@ static bool runs_on_1(struct world *w)
 static struct world *alone(uint64_t seed)
 {
 	struct world *w = cluster_new(seed, 3);
-	struct command want = { .kind = CMD_GUEST_WANT, .name = "web1", .desired = DESIRED_RUNNING, .node = 1 };
+	struct command want = {
+		.kind = CMD_GUEST_WANT, .name = "web1", .desired = DESIRED_RUNNING, .node = 1
+	};
 	struct err err;
 
 	cluster_define(w, "web1", 256);

@@ -13,7 +13,8 @@
 
 static const struct id cluster = { { 1, 2, 3 } };
 
-static const struct pool *define(struct arena *a, const char *name, const char *backend, const char *path)
+static const struct pool *define(struct arena *a, const char *name, const char *backend,
+				 const char *path)
 {
 	struct command c = { .kind = CMD_POOL_DEFINE };
 
@@ -28,7 +29,9 @@ static const struct pool *define(struct arena *a, const char *name, const char *
 static int setup(void **state)
 {
 	struct command known = { .kind = CMD_POOL_KNOWN, .name = "fast", .text = "AbCdEf" };
-	struct command disks = { .kind = CMD_POOL_KNOWN, .name = "san", .text = "1111111111111111,2222222222222222" };
+	struct command disks = { .kind = CMD_POOL_KNOWN,
+				 .name = "san",
+				 .text = "1111111111111111,2222222222222222" };
 	struct arena *a = arena_new(1, true);
 
 	a->m->level = 5;
@@ -49,7 +52,8 @@ static int teardown(void **state)
 }
 
 /* Whether pool @name may be made there, where a mark says @identity; "": there is none. */
-static int check(const struct arena *a, const char *name, const char *backend, const char *path, const char *identity, struct err *err)
+static int check(const struct arena *a, const char *name, const char *backend, const char *path,
+		 const char *identity, struct err *err)
 {
 	struct pool_conf conf = { 0 };
 	struct storage_mark mark = { 0 };
@@ -83,7 +87,8 @@ static void test_by_path(void **state)
 	struct err err;
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
-		if (check(*state, "second", rows[i].backend, rows[i].path, "", &err) != rows[i].code)
+		if (check(*state, "second", rows[i].backend, rows[i].path, "", &err) !=
+		    rows[i].code)
 			fail_msg("%s %s: %s", rows[i].backend, rows[i].path, err.text);
 	assert_int_equal(check(*state, "default", "dir", "/srv/domus", "", &err), 0);
 }
@@ -102,9 +107,13 @@ static void test_by_mark(void **state)
 	assert_int_equal(check(a, "second", "lvm", "vg9", "AbCdEf", &err), -EEXIST);
 	assert_non_null(strstr(err.text, "vg0"));
 	assert_int_equal(check(a, "second", "lvm", "vg9", "GhIjKl", &err), 0);
-	assert_int_equal(check(a, "second", "iscsi", "10.0.0.9/iqn.2026-01.org.example:other", "2222222222222222", &err), -EEXIST);
+	assert_int_equal(check(a, "second", "iscsi", "10.0.0.9/iqn.2026-01.org.example:other",
+			       "2222222222222222", &err),
+			 -EEXIST);
 	assert_non_null(strstr(err.text, "pool san"));
-	assert_int_equal(check(a, "second", "iscsi", "10.0.0.9/iqn.2026-01.org.example:other", "222222222222222", &err), 0);
+	assert_int_equal(check(a, "second", "iscsi", "10.0.0.9/iqn.2026-01.org.example:other",
+			       "222222222222222", &err),
+			 0);
 }
 
 /* A folder whose pool was deleted is free; of one that another cluster has marked a person has to know. */

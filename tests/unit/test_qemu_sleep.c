@@ -66,7 +66,8 @@ static void become_old(struct node *n)
 			"while [ $n -gt 0 ]; do\n"
 			"	word=$1 n=$((n - 1))\n"
 			"	shift\n"
-			"	if [ \"$word\" = -global ]; then shift; n=$((n - 1)); else set -- \"$@\" \"$word\"; fi\n"
+			"	if [ \"$word\" = -global ]; then shift; n=$((n - 1)); else set -- "
+			"\"$@\" \"$word\"; fi\n"
 			"done\n"
 			"exec " QEMU " \"$@\"\n");
 	assert_int_equal(chmod(path, 0700), 0);
@@ -77,14 +78,17 @@ static void become_old(struct node *n)
 
 static void migrate(struct node *from, struct node *to)
 {
-	struct send_params params = { .max_bytes_per_s = UINT64_C(1) << 33, .downtime_ms = 1000, .deadline_us = 20 * US_PER_S };
+	struct send_params params = { .max_bytes_per_s = UINT64_C(1) << 33,
+				      .downtime_ms = 1000,
+				      .deadline_us = 20 * US_PER_S };
 	struct answer answer = { 0 };
 	struct err err = { 0 };
 
 	run_to_work(from);
 	prepare_in(to);
 	params.address = to->driver.ops->incoming_address(to->driver.drv, to->domain);
-	if (from->driver.ops->send(from->driver.drv, from->domain, &params, on_done, &answer, &err) < 0)
+	if (from->driver.ops->send(from->driver.drv, from->domain, &params, on_done, &answer,
+				   &err) < 0)
 		fail_msg("%s", err.text);
 	wait_done(from->f, &answer, "send");
 	wait_event(from, DOMAIN_EV_SENT);
@@ -132,12 +136,14 @@ static void goes_on(struct node *n)
 	struct count count = { .fd = connect_serial(n) };
 	char answer[4096];
 
-	kit_loop_until(n->f->loop, has_counted, &count, LIMIT_S, "the guest's word after its migration");
+	kit_loop_until(n->f->loop, has_counted, &count, LIMIT_S,
+		       "the guest's word after its migration");
 	assert_int_equal(count.leaps, 0);
 	assert_non_null(strstr(ask_qemu(n, "\"system_reset\"", answer), "\"return\""));
 	kit_loop_until(n->f->loop, has_leapt, &count, LIMIT_S, "the guest's reboot");
 	count.bytes = 0;
-	kit_loop_until(n->f->loop, has_counted, &count, LIMIT_S, "the guest's word after its reboot");
+	kit_loop_until(n->f->loop, has_counted, &count, LIMIT_S,
+		       "the guest's word after its reboot");
 	close(count.fd);
 }
 

@@ -78,13 +78,15 @@ static struct pool_conf folder(const struct fixture *f, const char *name)
 }
 
 /* A pool of that folder is opened; what its mark says then. */
-static struct marks opened(struct fixture *f, const char *name, const char *ours, const char *instead)
+static struct marks opened(struct fixture *f, const char *name, const char *ours,
+			   const char *instead)
 {
 	struct pool_conf conf = folder(f, name);
 	struct marks m = { 0 };
 
 	assert_int_equal(storage_pool(f->storage, &conf, NULL), 0);
-	answer(f->loop, storage_identify(f->storage, "p", ours, instead, on_marks, &m, &m.r.err), &m.r);
+	answer(f->loop, storage_identify(f->storage, "p", ours, instead, on_marks, &m, &m.r.err),
+	       &m.r);
 	return m;
 }
 
@@ -94,7 +96,10 @@ static struct marks looked_at(struct fixture *f, const char *name)
 	struct pool_conf conf = folder(f, name);
 	struct marks m = { 0 };
 
-	assert_int_equal(answer(f->loop, storage_look_marks(f->storage, &conf, on_marks, &m, &m.r.err), &m.r), 0);
+	assert_int_equal(answer(f->loop,
+				storage_look_marks(f->storage, &conf, on_marks, &m, &m.r.err),
+				&m.r),
+			 0);
 	return m;
 }
 
@@ -125,7 +130,8 @@ static void test_first_stays(void **state)
 	storage_unmark(f->storage, "p", OURS);
 	m = opened(f, "a", THEIRS, NULL);
 	assert_one(&m, THEIRS, "/a/.domus-pool");
-	assert_int_equal(answer(f->loop, storage_list(f->storage, "p", on_list, &r, &r.err), &r), 0);
+	assert_int_equal(answer(f->loop, storage_list(f->storage, "p", on_list, &r, &r.err), &r),
+			 0);
 	assert_int_equal(r.n, 0);
 }
 
@@ -160,7 +166,8 @@ static void test_at_the_same_moment(void **state)
 	assert_int_equal(storage_pool(f->storage, &conf, NULL), 0);
 	for (size_t i = 0; i < ARRAY_SIZE(m); i++) {
 		snprintf(ours[i], sizeof(ours[i]), "n%zu", i);
-		assert_int_equal(storage_identify(f->storage, "p", ours[i], NULL, on_marks, &m[i], NULL), 0);
+		assert_int_equal(
+			storage_identify(f->storage, "p", ours[i], NULL, on_marks, &m[i], NULL), 0);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(m); i++) {
 		kit_loop_until(f->loop, is_done, &m[i].r, ANSWER_LIMIT_S, "the mark");
@@ -230,7 +237,8 @@ static void test_mounted_below(void **state)
 
 	folder(f, "a");
 	folder(f, "a/b");
-	if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0 || mount("none", small, "tmpfs", 0, "size=1m") < 0) {
+	if (unshare(CLONE_NEWNS) < 0 || mount(NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) < 0 ||
+	    mount("none", small, "tmpfs", 0, "size=1m") < 0) {
 		free(small);
 		print_message("skipped: no right to mount a small file system\n");
 		skip();

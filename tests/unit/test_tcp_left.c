@@ -16,10 +16,22 @@ static struct tcp_peers only(const struct deaf_server *s)
 
 static void test_text(void **state)
 {
-	static const char *const good[] = { "10.0.0.1:3260", "[fd00::1]:10809", "[::1]:1", "0.0.0.0:65535" };
+	static const char *const good[] = { "10.0.0.1:3260", "[fd00::1]:10809", "[::1]:1",
+					    "0.0.0.0:65535" };
 	static const char *const bad[] = {
-		"", "10.0.0.1", "10.0.0.1:", "10.0.0.1:65536", "10.0.0.1:1 ", "10.0.0:1", "[fd00::1]", "fd00::1:80",
-		"[::ffff:10.0.0.1]:1", "[10.0.0.1]:80", "10.0.0.1:080", "san.example:80", "[fd00::1%eth0]:80",
+		"",
+		"10.0.0.1",
+		"10.0.0.1:",
+		"10.0.0.1:65536",
+		"10.0.0.1:1 ",
+		"10.0.0:1",
+		"[fd00::1]",
+		"fd00::1:80",
+		"[::ffff:10.0.0.1]:1",
+		"[10.0.0.1]:80",
+		"10.0.0.1:080",
+		"san.example:80",
+		"[fd00::1%eth0]:80",
 	};
 	char text[TCP_PEER_TEXT];
 	struct tcp_peer peer;
@@ -54,7 +66,8 @@ static void test_places(void **state)
 static void test_look(void **state)
 {
 	struct deaf_server a = deaf_server_new(AF_INET), b = deaf_server_new(AF_INET6);
-	int to_a = write_to(&a), again = write_to(&a), to_b = write_to(&b), self = pidfd_open(getpid(), 0);
+	int to_a = write_to(&a), again = write_to(&a), to_b = write_to(&b),
+	    self = pidfd_open(getpid(), 0);
 	struct tcp_peers peers = { 0 };
 
 	(void)state;
@@ -127,10 +140,8 @@ static void test_cannot_destroy(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_text),
-		cmocka_unit_test(test_places),
-		cmocka_unit_test(test_look),
-		cmocka_unit_test(test_destroys),
+		cmocka_unit_test(test_text),           cmocka_unit_test(test_places),
+		cmocka_unit_test(test_look),           cmocka_unit_test(test_destroys),
 		cmocka_unit_test(test_cannot_destroy),
 	};
 

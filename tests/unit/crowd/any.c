@@ -109,7 +109,8 @@ static void some_disks(struct model *m, struct guest *g, uint32_t i)
 		v->state = VOLUME_READY;
 		volume_key(v->pool, v->name, key);
 		map_put(m->volumes, key, v);
-		vec_push(&g->volumes, (struct guest_volume){ .pool = "default", .name = { v->name[0] } });
+		vec_push(&g->volumes,
+			 (struct guest_volume){ .pool = "default", .name = { v->name[0] } });
 	}
 }
 
@@ -131,7 +132,8 @@ static void any_guest(struct model *m, uint32_t i, uint64_t *seed)
 	if (maybe(seed))
 		some_disks(m, g, i);
 	if (m->level >= 5 && maybe(seed))
-		g->last_node = ((const struct node *)map_next(m->nodes, &(struct map_iter){ 0 }))->id;
+		g->last_node =
+			((const struct node *)map_next(m->nodes, &(struct map_iter){ 0 }))->id;
 	if (maybe(seed))
 		crowd_need(g, "gpu", 1 + (uint32_t)crowd_random(seed, INT32_MAX));
 	some_history(m, g, seed);
