@@ -186,6 +186,8 @@ check-lab: all $(LAB_NEEDS)
 
 lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a)
 	@$(PYTHON) tests/lint/layout.py
+	@$(PYTHON) tests/lint/ledger_owners.py --self-test $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
+	@$(PYTHON) tests/lint/ledger_owners.py --check $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
 	@$(PYTHON) tests/lint/lint.py --self-test
 	@$(PYTHON) tests/lint/lint.py --objects $(B)/obj \
 		$(foreach r,$(ROOMS),--room "$r:$($r.dir) $($r.inner:%=$($r.dir)/%):$($r.adapters):$($r.pure)")

@@ -168,7 +168,7 @@ static void on_nodes(quorum_handle_t handle, struct quorum_ring_id id, uint32_t 
 	(void)handle, (void)id, (void)n_members, (void)members, (void)n_joined, (void)joined, (void)n_left, (void)left;
 }
 
-static void cpg_ready(void *ctx, int fd, uint32_t revents)
+static void on_cpg_ready(void *ctx, int fd, uint32_t revents)
 {
 	struct corosync *c = ctx;
 	cs_error_t rc = cpg_dispatch(c->cpg, CS_DISPATCH_ALL);
@@ -178,7 +178,7 @@ static void cpg_ready(void *ctx, int fd, uint32_t revents)
 		fail(c, "connection lost (cpg)", rc);
 }
 
-static void quorum_ready(void *ctx, int fd, uint32_t revents)
+static void on_quorum_ready(void *ctx, int fd, uint32_t revents)
 {
 	struct corosync *c = ctx;
 	cs_error_t rc = quorum_dispatch(c->quorum, CS_DISPATCH_ALL);
@@ -203,7 +203,7 @@ static cs_error_t open_quorum(struct corosync *c)
 	rc = quorum_fd_get(c->quorum, &fd);
 	if (rc != CS_OK)
 		return rc;
-	c->quorum_fd = loop_fd_add(c->loop, fd, POLLIN, quorum_ready, c);
+	c->quorum_fd = loop_fd_add(c->loop, fd, POLLIN, on_quorum_ready, c);
 	return quorum_trackstart(c->quorum, CS_TRACK_CURRENT | CS_TRACK_CHANGES);
 }
 
@@ -225,7 +225,7 @@ static cs_error_t open_cpg(struct corosync *c)
 		rc = cpg_fd_get(c->cpg, &fd);
 	if (rc != CS_OK)
 		return rc;
-	c->cpg_fd = loop_fd_add(c->loop, fd, POLLIN, cpg_ready, c);
+	c->cpg_fd = loop_fd_add(c->loop, fd, POLLIN, on_cpg_ready, c);
 	return cpg_join(c->cpg, &group);
 }
 
@@ -251,7 +251,7 @@ static void connect_soon(struct corosync *c)
 	env_timer(&c->env, &c->retry, RECONNECT_US, try_connect, c);
 }
 
-static void send_failed(void *ctx)
+static void on_send_failed(void *ctx)
 {
 	struct corosync *c = ctx;
 
@@ -276,7 +276,7 @@ static int order_send(void *order, const void *data, size_t len)
 	if (rc == CS_ERR_TRY_AGAIN)
 		return -EAGAIN;
 	c->send_error = rc;
-	env_defer(&c->env, &c->failing, send_failed, c);
+	env_defer(&c->env, &c->failing, on_send_failed, c);
 	return -ENOTCONN;
 }
 

@@ -46,7 +46,7 @@ static void connect_soon(struct corosync_end *c)
 	env_timer(&c->env, &c->retry, RECONNECT_US, try_connect, c);
 }
 
-static void ready(void *ctx, int fd, uint32_t revents)
+static void on_ready(void *ctx, int fd, uint32_t revents)
 {
 	struct corosync_end *c = ctx;
 	cs_error_t rc;
@@ -76,7 +76,7 @@ static cs_error_t open_cfg(struct corosync_end *c)
 	rc = corosync_cfg_fd_get(c->cfg, &fd);
 	if (rc != CS_OK)
 		return rc;
-	c->fd = loop_fd_add(c->loop, fd, POLLIN, ready, c);
+	c->fd = loop_fd_add(c->loop, fd, POLLIN, on_ready, c);
 	return corosync_cfg_trackstart(c->cfg, 0);
 }
 

@@ -15,15 +15,10 @@
  *	or is to go
  *
  * A function's first word is its file: ledger_view.c, ledger_log.c ... Rule numbers are
- * agentd/HACKING.md's. */
+ * docs/ledger.md's. */
 #include "ledger_priv.h"
 
 #include <errno.h>
-#include <stdarg.h>
-#include <stdio.h>
-
-/* An alarm of one kind about one node is not repeated sooner than this. */
-#define ALARM_EVERY_US (60 * US_PER_S)
 
 static void effect_clear(struct ledger_effect *e)
 {
@@ -49,19 +44,19 @@ void ledger_effects_free(ledger_effects *out)
 struct ledger *ledger_new(const struct ledger_conf *conf, struct ledger_image *image)
 {
 	struct ledger *l = mem_new(struct ledger);
+	struct base base;
+	int rc = snapshot_load(&image->snapshot, &base);
 
 	l->conf = *conf;
-	l->nonce = conf->first_nonce;
-	l->version = LEDGER_VERSION_OLDEST;
-	l->pending_end = l->fresh = &l->pending;
-	l->store = image->store;
-	l->cluster = image->cluster;
-	l->cluster_written = !id_is_none(&l->cluster);
-	l->load_error = log_load(l, image);
-	l->failed = l->load_error < 0;
-	l->loaded = log_last(l);
-	l->rejoins = !l->failed && image->lost[0] && id_is_none(&l->cluster);
-	l->joining = l->rejoins || (!l->failed && voters_half_joined(l));
+	if (l->conf.version == 0)
+		l->conf.version = LEDGER_VERSION;
+	version_round(l);
+	propose_init(l);
+	log_load(l, image, &base, rc);
+	if (!l->log.failed && image->lost[0] && id_is_none(&l->log.cluster))
+		self_rejoin(l);
+	if (!l->log.failed && log_half_joined(l))
+		self_resume_join(l);
 	status_explain(l);
 	return l;
 }
@@ -70,127 +65,53 @@ void ledger_free(struct ledger *l)
 {
 	if (!l)
 		return;
-	catchup_stop(l);
-	fetched_drop(&l->catchup.snapshot);
-	buf_free(&l->base.bytes);
+	catchup_free(l);
 	propose_free(l);
-	for (size_t i = 0; i < l->log.n; i++)
-		entry_free(l->log.v[i]);
-	vec_free(&l->log);
-	vec_free(&l->records);
-	vec_free(&l->alarmed);
+	log_free(l);
+	out_free(l);
 	mem_freep(&l);
+}
+
+/* Hands each committed entry to the engine, and to the parts that keep track of entries. */
+static void apply_committed(struct ledger *l, struct step *s)
+{
+	const struct ledger_entry *e;
+
+	while ((e = log_apply_next(l, s))) {
+		if (e->kind == ENTRY_COMMAND)
+			propose_forget(l, &e->id);
+		voters_note_applied(l, e);
+		snapshot_count(l, e);
+	}
 }
 
 void ledger_replay(struct ledger *l, ledger_effects *out)
 {
 	struct step s = { .out = out };
 
-	if (l->load_error == -EPROTO)
+	if (l->log.load_error == -EPROTO)
 		ledger_alarm(l, &s, ALARM_DISK, l->conf.node,
 			     "the snapshot on this node's disk was written by a newer version of "
 			     "Domus: it was left untouched; install that version again");
-	else if (l->failed)
+	else if (l->log.failed)
 		ledger_alarm(l, &s, ALARM_DISK, l->conf.node,
 			     "the ledger on this node's disk is damaged: it takes no part; remove "
 			     "its state folder and join again");
-	else if (l->base.index > 0)
+	else if (l->log.base.index > 0)
 		snapshot_restore(l, &s);
-	log_apply(l, &s);
-}
-
-struct member *ledger_member(const struct ledger *l, uint32_t node)
-{
-	for (size_t i = 0; i < l->n_members; i++) {
-		if (l->members[i].node == node)
-			return (struct member *)&l->members[i];
-	}
-	return NULL;
-}
-
-int64_t ledger_wall_us(const struct ledger *l, struct mono now)
-{
-	return l->wall.us > 0 ? l->wall.us + mono_diff_us(now, l->wall_at) : 0;
-}
-
-/*
- * The one place where messages leave. What belongs to a view, round and term says so (rule L5). Whoever
- * does not speak what is spoken says nothing but what it does speak.
- */
-void ledger_say(struct ledger *l, struct step *s, enum ledger_class class, struct ledger_msg *m)
-{
-	struct ledger_effect *e;
-
-	if (!version_may_say(l, m->type))
-		return;
-	e = vec_add(s->out);
-	m->version = l->version;
-	m->view = l->digest;
-	m->round = l->round;
-	m->term = l->number;
-	e->kind = LEDGER_SEND;
-	e->class = class;
-	ledger_msg_out(m, &e->data);
-}
-
-/* Where this alarm is to be noted; NULL: it was given a short while ago. */
-static struct alarmed *alarm_due(struct ledger *l, struct mono now, enum ledger_alarm alarm,
-				 uint32_t node)
-{
-	struct alarmed *a;
-
-	vec_each(a, &l->alarmed) {
-		if (a->alarm == alarm && a->node == node)
-			return mono_diff_us(now, a->at) < ALARM_EVERY_US ? NULL : a;
-	}
-	a = vec_add(&l->alarmed);
-	a->alarm = alarm;
-	a->node = node;
-	return a;
-}
-
-void ledger_alarm(struct ledger *l, struct step *s, enum ledger_alarm alarm, uint32_t node,
-		  const char *fmt, ...)
-{
-	struct alarmed *a = alarm_due(l, s->now, alarm, node);
-	struct ledger_effect *e;
-	va_list ap;
-
-	if (!a)
-		return;
-	a->at = s->now;
-	va_start(ap, fmt);
-	vsnprintf(a->text, sizeof(a->text), fmt, ap);
-	va_end(ap);
-	e = vec_add(s->out);
-	e->kind = LEDGER_ALARM;
-	STRCPY(e->text, a->text);
-}
-
-/*
- * Index = OPEN's + what was accepted in this term, counted by everybody, never "my length + 1"
- * (rule L5).
- */
-void ledger_accept(struct ledger *l, struct step *s, struct ledger_entry *e)
-{
-	(void)s;
-	e->index = l->term.next++;
-	if (e->kind == ENTRY_VOTERS)
-		voters_accepted(l, e);
-	if (l->follow == FOLLOW_CAUGHT_UP)
-		log_append(l, e);
-	else if (l->follow == FOLLOW_FETCHING)
-		catchup_hold(l, e);
-	else
-		entry_free(e);
+	apply_committed(l, &s);
 }
 
 /* Whatever the state is ready for now, however it came about. */
 static void settle(struct ledger *l, struct step *s)
 {
 	view_progress(l, s);
-	log_count(l, s);
-	voters_review(l);
+	if (l->term.open) {
+		log_count(l);
+		pair_note_steady(l);
+		apply_committed(l, s);
+	}
+	catchup_stop_if_left(l);
 	leader_review(l);
 	propose_flush(l, s);
 	log_write(l, s, false);
@@ -204,7 +125,7 @@ void ledger_view(struct ledger *l, const struct view *view, bool quorate, struct
 {
 	struct step s = { .now = now, .out = out };
 
-	l->quorate = view && quorate;
+	l->input.quorate = view && quorate;
 	view_change(l, &s, view, false);
 	settle(l, &s);
 }
@@ -213,7 +134,7 @@ void ledger_order_lost(struct ledger *l, struct mono now, ledger_effects *out)
 {
 	struct step s = { .now = now, .out = out };
 
-	l->quorate = false;
+	l->input.quorate = false;
 	view_change(l, &s, NULL, true);
 	settle(l, &s);
 }
@@ -222,7 +143,7 @@ void ledger_gate(struct ledger *l, bool quorate, struct mono now, ledger_effects
 {
 	struct step s = { .now = now, .out = out };
 
-	l->quorate = l->has_view && quorate;
+	l->input.quorate = l->view.known && quorate;
 	settle(l, &s);
 }
 
@@ -240,44 +161,44 @@ static const struct handler {
 	[MSG_PROMISE] = { view_on_promise,    false },
 	[MSG_OPEN]    = { view_on_open,       false },
 	[MSG_COMMAND] = { propose_on_command, true  },
-	[MSG_ACK]     = { log_on_ack,         true  },
+	[MSG_ACK]     = { voters_on_ack,      true  },
 	[MSG_TICK]    = { leader_on_tick,     false },
 	[MSG_FETCH]   = { catchup_on_fetch,   true  },
 	[MSG_ENTRIES] = { catchup_on_entries, true  },
 	[MSG_JOIN]    = { voters_on_join,     false },
-	[MSG_SNAPSHOT] = { snapshot_on_part,  true  },
-	[MSG_PROOF]   = { pair_on_proof,      false },
+	[MSG_SNAPSHOT] = { catchup_on_part,   true  },
+	[MSG_PROOF]   = { view_on_proof,      false },
 	/* clang-format on */
 };
 
 static bool counts(const struct ledger *l, const struct member *from, const struct ledger_msg *m)
 {
-	if (m->view != l->digest)
+	if (m->view != l->view.digest)
 		return false;
 	if (m->type == MSG_STATE)
 		return !from->outdated;
 	if (!version_counts(l, from, m))
 		return false;
-	if (m->round != l->round || !from->spoken)
+	if (m->round != l->view.round || !from->spoken)
 		return false;
-	return !handlers[m->type].in_term || (l->term.open && m->term == l->number);
+	return !handlers[m->type].in_term || (l->term.open && m->term == l->view.number);
 }
 
 void ledger_message(struct ledger *l, uint32_t from_node, const void *data, size_t len,
 		    struct mono now, ledger_effects *out)
 {
-	struct member *from = l->has_view ? ledger_member(l, from_node) : NULL;
+	struct member *from = l->view.known ? ledger_member(l, from_node) : NULL;
 	struct step s = { .now = now, .out = out };
 	struct ledger_msg m;
 	int rc = ledger_msg_in(data, len, &m);
 
 	if (rc < 0) {
-		l->bad_messages++;
+		l->input.bad_messages++;
 		if (rc == -EPROTONOSUPPORT && from)
 			version_strange(l, &s, from, m.version);
 		return;
 	}
-	if (from && m.type == MSG_ACK && m.view == l->digest && m.round < l->round)
+	if (from && m.type == MSG_ACK && m.view == l->view.digest && m.round < l->view.round)
 		log_on_late_ack(l, &m);
 	if (!from || !counts(l, from, &m))
 		return;
@@ -297,9 +218,9 @@ void ledger_written(struct ledger *l, const struct err *err, struct mono now,
 static void say_tick(struct ledger *l, struct step *s)
 {
 	struct ledger_msg m = { .type = MSG_TICK,
-				.tick = { .applied = l->applied,
+				.tick = { .applied = l->log.applied,
 					  .stamp_us = ledger_wall_us(l, s->now),
-					  .gate = l->quorate && !l->repair.needed } };
+					  .gate = l->input.quorate && !l->repair.needed } };
 
 	answer_say(l, &m.tick);
 	digest_say(l, &m.tick);
@@ -310,28 +231,22 @@ static void say_tick(struct ledger *l, struct step *s)
 static void say_join(struct ledger *l, struct step *s)
 {
 	struct ledger_msg m = { .type = MSG_JOIN,
-				.join = { .store = l->store,
+				.join = { .store = l->log.store,
 					  .incarnation = l->conf.incarnation,
-					  .arbiter = l->join_arbiter } };
+					  .arbiter = l->self.join_arbiter } };
 
 	STRCPY(m.join.name, l->conf.name);
 	ledger_say(l, s, LEDGER_CLASS_ACK, &m);
-}
-
-static void set_wall(struct ledger *l, struct mono now, struct wall wall)
-{
-	l->wall = wall;
-	l->wall_at = now;
 }
 
 void ledger_tick(struct ledger *l, struct mono now, struct wall wall, ledger_effects *out)
 {
 	struct step s = { .now = now, .out = out };
 
-	set_wall(l, now, wall);
-	if (l->has_view && !l->failed) {
+	self_set_wall(l, now, wall);
+	if (l->view.known && !l->log.failed) {
 		say_tick(l, &s);
-		if (l->joining)
+		if (l->self.joining)
 			say_join(l, &s);
 	}
 	view_tick(l, &s);
@@ -347,7 +262,7 @@ void ledger_tick(struct ledger *l, struct mono now, struct wall wall, ledger_eff
 int ledger_propose(struct ledger *l, const void *data, size_t len, struct wall now,
 		   struct command_id *ret_id, ledger_effects *out, struct err *ret_err)
 {
-	struct step s = { .now = l->wall_at, .out = out };
+	struct step s = { .now = l->self.wall_at, .out = out };
 	int rc = propose_new(l, data, len, now, ret_id, ret_err);
 
 	if (rc == 0)
@@ -357,8 +272,8 @@ int ledger_propose(struct ledger *l, const void *data, size_t len, struct wall n
 
 static const struct member *someone_with_a_ledger(const struct ledger *l)
 {
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (m->spoken && !id_is_none(&m->state.cluster))
 			return m;
@@ -370,10 +285,10 @@ int ledger_may_init(const struct ledger *l, struct err *ret_err)
 {
 	const struct member *other = someone_with_a_ledger(l);
 
-	if (l->failed)
+	if (l->log.failed)
 		return err_set(ret_err, -EIO,
 			       "the ledger's disk has failed on this node");
-	if (!id_is_none(&l->cluster))
+	if (!id_is_none(&l->log.cluster))
 		return err_set(ret_err, -EEXIST,
 			       "this node belongs to a cluster already");
 	if (other)
@@ -382,7 +297,7 @@ int ledger_may_init(const struct ledger *l, struct err *ret_err)
 			"node %u here has a ledger already: run domus cluster join",
 			other->node);
 	/* Who asks without a person's word, and finds nobody, may hear another one. */
-	if (l->writing.active || (l->joining && !l->rejoins))
+	if (l->log.writing.active || (l->self.joining && !l->self.rejoins))
 		return err_set(ret_err, -EBUSY, "this node has asked to join a cluster; to begin one here instead, restart domus-agentd first");
 	return 0;
 }
@@ -391,48 +306,45 @@ int ledger_may_init(const struct ledger *l, struct err *ret_err)
  * The first entry, or the first above what was imported: this node as the only voter. It is
  * committed when it is durable, since it is the majority.
  */
-static void found(struct ledger *l, struct id cluster, struct wall now)
+static void create_cluster(struct ledger *l, struct id cluster, struct wall now)
 {
 	struct ledger_voters v = {
-		.n = 1, .v = { { .node = l->conf.node, .votes = 1, .store = l->store } }
+		.n = 1, .v = { { .node = l->conf.node, .votes = 1, .store = l->log.store } }
 	};
-	struct ledger_entry e = { .index = l->base.index + 1,
-				  .term = l->base.term + 1,
+	struct ledger_entry e = { .index = l->log.base.index + 1,
+				  .term = l->log.base.term + 1,
 				  .kind = ENTRY_VOTERS,
 				  .stamp_us = now.us };
 	_cleanup_(buf_free) struct buf payload = { 0 };
 
 	STRCPY(v.v[0].name, l->conf.name);
 	ledger_voters_out(&v, &payload);
-	e.id = (struct command_id){ .node = l->conf.node,
-				    .incarnation = l->conf.incarnation,
-				    .nonce = ++l->nonce };
+	e.id = self_take_id(l);
 	e.data = payload.data;
 	e.len = payload.len;
-	l->cluster = cluster;
-	l->joining = l->rejoins = false;
+	log_set_cluster(l, cluster);
+	self_end_join(l);
 	log_append(l, entry_new(&e));
-	if (l->want_promised < e.term)
-		l->want_promised = e.term;
+	log_promise(l, e.term);
 }
 
 static void begin(struct ledger *l, struct step *s)
 {
 	log_write(l, s, false);
-	if (l->has_view)
-		view_round(l, s, l->round + 1);
+	if (l->view.known)
+		view_round(l, s, l->view.round + 1);
 	settle(l, s);
 }
 
 int ledger_init(struct ledger *l, struct id cluster, struct wall now, ledger_effects *out,
 		struct err *ret_err)
 {
-	struct step s = { .now = l->wall_at, .out = out };
+	struct step s = { .now = l->self.wall_at, .out = out };
 	int rc = ledger_may_init(l, ret_err);
 
 	if (rc < 0)
 		return rc;
-	found(l, cluster, now);
+	create_cluster(l, cluster, now);
 	begin(l, &s);
 	return 0;
 }
@@ -440,41 +352,39 @@ int ledger_init(struct ledger *l, struct id cluster, struct wall now, ledger_eff
 int ledger_import(struct ledger *l, struct id cluster, const struct ledger_origin *o,
 		  struct wall now, ledger_effects *out, struct err *ret_err)
 {
-	struct step s = { .now = l->wall_at, .out = out };
+	struct step s = { .now = l->self.wall_at, .out = out };
 	int rc = ledger_may_init(l, ret_err);
 
 	if (rc == 0)
 		rc = snapshot_import(l, &s, o, ret_err);
 	if (rc < 0)
 		return rc;
-	found(l, cluster, now);
+	create_cluster(l, cluster, now);
 	begin(l, &s);
 	return 0;
 }
 
 int ledger_join(struct ledger *l, bool arbiter, ledger_effects *out, struct err *ret_err)
 {
-	struct step s = { .now = l->wall_at, .out = out };
+	struct step s = { .now = l->self.wall_at, .out = out };
 
-	if (l->failed)
+	if (l->log.failed)
 		return err_set(ret_err, -EIO,
 			       "the ledger's disk has failed on this node");
-	if (status_role(l) == LEDGER_VOTER)
+	if (voters_role(l) == LEDGER_VOTER)
 		return err_set(ret_err, -EALREADY, "this node is a voter already");
-	if (status_role(l) == LEDGER_FOREIGN && !id_is_none(&l->cluster))
+	if (voters_role(l) == LEDGER_FOREIGN && !id_is_none(&l->log.cluster))
 		return err_set(
 			ret_err, -EEXIST,
 			"the ledger here is another cluster's: if this node is to leave that one "
 			"for good, stop the agent, move all ledger.db* files away, start it and "
 			"join again");
-	if (l->barred)
+	if (l->catchup.barred)
 		return err_set(
 			ret_err, -EUCLEAN,
 			"the ledger here contradicts the others': move the state "
 			"folder away, restart the agent and join again");
-	l->joining = true;
-	l->rejoins = false;
-	l->join_arbiter = arbiter;
+	self_join(l, arbiter);
 	catchup_start(l, &s);
 	settle(l, &s);
 	return 0;

@@ -28,9 +28,9 @@ void answer_on_tick(struct ledger *l, struct member *from, const struct msg_tick
 
 void answer_say(struct ledger *l, struct msg_tick *t)
 {
-	t->number = ++l->ticks;
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	t->number = ++l->answer.ticks;
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (m->heard > 0)
 			t->answers[t->n_answers++] = (struct msg_answer){ m->node, m->heard };
@@ -39,17 +39,17 @@ void answer_say(struct ledger *l, struct msg_tick *t)
 
 uint64_t ledger_ask(const struct ledger *l)
 {
-	return l->ticks + 1;
+	return l->answer.ticks + 1;
 }
 
 bool ledger_answered(const struct ledger *l, uint64_t tick)
 {
 	uint32_t votes = 0;
 
-	if (!l->term.open || l->term.commit == 0 || l->follow != FOLLOW_CAUGHT_UP || l->applied < l->term.commit)
+	if (!l->term.open || l->term.commit == 0 || l->catchup.follow != FOLLOW_CAUGHT_UP || l->log.applied < l->term.commit)
 		return false;
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (voters_match(&l->term.record, m) && m->spoken && !m->regressed && !m->state.barred && m->answered >= tick)
 			votes += voters_find(&l->term.record, m->node)->votes;

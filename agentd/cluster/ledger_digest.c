@@ -61,8 +61,8 @@ static struct tally count(const struct ledger *l, uint64_t index)
 {
 	struct tally t = { .n = 0 };
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 		const struct ledger_digest *d = said_of(m, index);
 
 		if (!voters_match(&l->term.record, m) || !m->spoken)
@@ -89,7 +89,7 @@ static void begin_repair(struct ledger *l, uint64_t index)
 	l->repair.server = 0;
 }
 
-static void found_same(struct ledger *l, struct member *m, uint64_t index)
+static void note_same(struct ledger *l, struct member *m, uint64_t index)
 {
 	m->agrees = true;
 	m->differs = false;
@@ -97,7 +97,7 @@ static void found_same(struct ledger *l, struct member *m, uint64_t index)
 		l->repair.failures = 0;
 }
 
-static void found_different(struct ledger *l, struct step *s, struct member *m, const struct ledger_digest *d)
+static void note_different(struct ledger *l, struct step *s, struct member *m, const struct ledger_digest *d)
 {
 	uint64_t index = d->index;
 
@@ -114,22 +114,22 @@ static void found_different(struct ledger *l, struct step *s, struct member *m, 
 
 static void judge(struct ledger *l, struct step *s, const struct tally *t, uint64_t index)
 {
-	for (size_t i = 0; i < l->n_members; i++) {
-		struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		struct member *m = &l->members.v[i];
 		const struct ledger_digest *d = said_of(m, index);
 
 		if (!d || index < m->judged_at)
 			continue;
 		m->judged_at = index;
 		if (id_equal(&d->sum, &t->sums[t->best]))
-			found_same(l, m, index);
+			note_same(l, m, index);
 		else
-			found_different(l, s, m, d);
+			note_different(l, s, m, d);
 	}
-	if (index > l->judged_at)
-		l->judged_at = index;
-	if (index >= l->tie_at)
-		l->tie_at = 0;
+	if (index > l->digest.judged_at)
+		l->digest.judged_at = index;
+	if (index >= l->digest.tie_at)
+		l->digest.tie_at = 0;
 }
 
 static void compare(struct ledger *l, struct step *s, uint64_t index)
@@ -138,9 +138,9 @@ static void compare(struct ledger *l, struct step *s, uint64_t index)
 
 	if (has_majority(l, &t)) {
 		judge(l, s, &t, index);
-	} else if (index > l->judged_at && t.n > 1 && t.best_votes + t.to_come < voters_needed(&l->term.record)) {
-		if (index > l->tie_at)
-			l->tie_at = index;
+	} else if (index > l->digest.judged_at && t.n > 1 && t.best_votes + t.to_come < voters_needed(&l->term.record)) {
+		if (index > l->digest.tie_at)
+			l->digest.tie_at = index;
 		ledger_alarm(l, s, ALARM_TIE, l->conf.node,
 			     "the nodes' states after entry %" PRIu64 " differ, and no majority has the same: nobody can say which is "
 			     "right; see domus ledger verify",
@@ -158,22 +158,22 @@ void digest_on_tick(struct ledger *l, struct step *s, struct member *from, const
 
 void digest_say(const struct ledger *l, struct msg_tick *t)
 {
-	memcpy(t->digests, l->digests, sizeof(t->digests));
-	t->n_digests = l->n_digests;
+	memcpy(t->digests, l->digest.own, sizeof(t->digests));
+	t->n_digests = l->digest.n_own;
 }
 
 bool ledger_digest_wanted(const struct ledger *l, uint64_t term)
 {
-	return l->term.open && term == l->number && l->version > LEDGER_VERSION_OLDEST;
+	return l->term.open && term == l->view.number && l->version.spoken > LEDGER_VERSION_OLDEST;
 }
 
 void ledger_digest(struct ledger *l, const struct ledger_digest *d)
 {
-	if (l->n_digests > 0 && d->index <= l->digests[l->n_digests - 1].index)
+	if (l->digest.n_own > 0 && d->index <= l->digest.own[l->digest.n_own - 1].index)
 		return;
-	if (l->n_digests == LEDGER_DIGESTS)
-		memmove(l->digests, l->digests + 1, --l->n_digests * sizeof(*d));
-	l->digests[l->n_digests++] = *d;
+	if (l->digest.n_own == LEDGER_DIGESTS)
+		memmove(l->digest.own, l->digest.own + 1, --l->digest.n_own * sizeof(*d));
+	l->digest.own[l->digest.n_own++] = *d;
 }
 
 static const char *const verdict_names[LEDGER_VERDICT_MAX] = {
@@ -208,8 +208,8 @@ static uint32_t next_server(const struct ledger *l)
 {
 	uint32_t first = 0;
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (!m->spoken || !m->agrees || m->node == l->conf.node)
 			continue;
@@ -240,12 +240,17 @@ void repair_tick(struct ledger *l, struct step *s)
 {
 	struct repair *r = &l->repair;
 
-	if (!r->needed || l->follow != FOLLOW_CAUGHT_UP || l->version == LEDGER_VERSION_OLDEST || s->now.us < r->again.us)
+	if (!r->needed || l->catchup.follow != FOLLOW_CAUGHT_UP || l->version.spoken == LEDGER_VERSION_OLDEST || s->now.us < r->again.us)
 		return;
 	if (r->server != 0 && ++r->quiet_ticks < ASK_AGAIN_TICKS)
 		return;
 	r->server = next_server(l);
 	repair_ask(l, s);
+}
+
+void repair_note_answer(struct ledger *l)
+{
+	l->repair.quiet_ticks = 0;
 }
 
 /* Another server is asked at the next tick. */
@@ -256,28 +261,28 @@ void repair_round(struct ledger *l)
 
 bool repair_wants(const struct ledger *l, const struct member *from, const struct msg_snapshot *p)
 {
-	return l->repair.needed && p->to == l->conf.node && l->follow == FOLLOW_CAUGHT_UP &&
+	return l->repair.needed && p->to == l->conf.node && l->catchup.follow == FOLLOW_CAUGHT_UP &&
 	       from->node == l->repair.server && p->from == l->repair.least && p->index >= l->repair.least;
 }
 
 /* This log has what follows on it, and it is of the same history. */
 bool repair_fits(const struct ledger *l, const struct base *b)
 {
-	return b->index >= l->base.index && b->index <= l->committed && log_term(l, b->index) == b->term;
+	return b->index >= l->log.base.index && b->index <= l->log.committed && log_term(l, b->index) == b->term;
 }
 
 /*
  * The state has been replaced, and what is committed above it is applied anew. What this node has
  * said of entries up to there, which may be on its way still, was of the state that it has no more.
  */
-void digest_restored(struct ledger *l)
+void digest_reset(struct ledger *l)
 {
 	l->repair.needed = false;
-	l->repair.upto = l->committed;
-	l->n_digests = 0;
+	l->repair.upto = l->log.committed;
+	l->digest.n_own = 0;
 }
 
-void repair_done(struct ledger *l, struct step *s)
+void repair_finish(struct ledger *l, struct step *s)
 {
 	struct repair *r = &l->repair;
 	int64_t pause_us = PAUSE_US << (r->failures < PAUSE_DOUBLED_MAX ? r->failures : PAUSE_DOUBLED_MAX);
@@ -286,33 +291,4 @@ void repair_done(struct ledger *l, struct step *s)
 	r->again = mono_add(s->now, pause_us);
 	ledger_alarm(l, s, ALARM_MENDED, l->conf.node,
 		     "this node has taken the state of node %u in place of its own, which was another one", r->server);
-}
-
-static bool may_serve(const struct ledger *l, const struct msg_fetch *f)
-{
-	return f->from <= l->applied && !l->repair.needed;
-}
-
-/* One that is new enough is there, or is made: then it goes to whoever asked last. */
-void repair_on_fetch(struct ledger *l, struct step *s, struct member *from, const struct ledger_msg *m)
-{
-	if (!may_serve(l, &m->fetch))
-		return;
-	if (l->base.index >= m->fetch.from) {
-		snapshot_serve(l, s, from, m);
-		return;
-	}
-	l->repair_for = from->node;
-	l->repair_from = m->fetch.from;
-	snapshot_ask(l, s);
-}
-
-void repair_serve(struct ledger *l, struct step *s)
-{
-	const struct member *to = ledger_member(l, l->repair_for);
-	struct ledger_msg m = { .type = MSG_FETCH, .fetch = { .from = l->repair_from } };
-
-	l->repair_for = 0;
-	if (to && l->follow == FOLLOW_CAUGHT_UP && l->base.index >= m.fetch.from)
-		snapshot_serve(l, s, to, &m);
 }

@@ -25,11 +25,11 @@ static bool median(const struct ledger *l, int64_t *ret_us)
 
 	if (voters_count(l, &l->term.record, knows_time) < voters_needed(&l->term.record))
 		return false;
-	for (size_t i = 0; i < l->n_members; i++) {
-		int64_t stamp = l->members[i].stamp_us;
+	for (size_t i = 0; i < l->members.n; i++) {
+		int64_t stamp = l->members.v[i].stamp_us;
 		size_t at;
 
-		if (!knows_time(&l->members[i]))
+		if (!knows_time(&l->members.v[i]))
 			continue;
 		for (at = n++; at > 0 && stamps[at - 1] > stamp; at--)
 			stamps[at] = stamps[at - 1];
@@ -69,11 +69,11 @@ static bool ticked_since(const struct ledger *l, const struct member *m, uint32_
 {
 	size_t others = 0;
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		if (&l->members[i] != m && m->ticks_since[i] >= ticks)
+	for (size_t i = 0; i < l->members.n; i++) {
+		if (&l->members.v[i] != m && m->ticks_since[i] >= ticks)
 			others++;
 	}
-	return others * 2 > l->n_members - 1;
+	return others * 2 > l->members.n - 1;
 }
 
 uint32_t ledger_silent_ticks(const struct ledger *l, uint32_t node)
@@ -81,7 +81,7 @@ uint32_t ledger_silent_ticks(const struct ledger *l, uint32_t node)
 	const struct member *m = ledger_member(l, node);
 	uint32_t most = 0;
 
-	for (size_t i = 0; m && l->term.open && i < l->n_members; i++) {
+	for (size_t i = 0; m && l->term.open && i < l->members.n; i++) {
 		uint32_t ticks = m->ticks_since[i];
 
 		if (ticks > most && ticked_since(l, m, ticks))
@@ -92,11 +92,11 @@ uint32_t ledger_silent_ticks(const struct ledger *l, uint32_t node)
 
 static void count_tick(struct ledger *l, struct member *from)
 {
-	size_t at = (size_t)(from - l->members);
+	size_t at = (size_t)(from - l->members.v);
 
 	memset(from->ticks_since, 0, sizeof(from->ticks_since));
-	for (size_t i = 0; i < l->n_members; i++) {
-		struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		struct member *m = &l->members.v[i];
 
 		if (m != from && m->ticks_since[at] < UINT32_MAX)
 			m->ticks_since[at]++;
@@ -106,14 +106,14 @@ static void count_tick(struct ledger *l, struct member *from)
 
 bool leader_clock_wrong(const struct ledger *l)
 {
-	return l->ahead_ticks >= AHEAD_TICKS;
+	return l->leader.ahead_ticks >= AHEAD_TICKS;
 }
 
 /* Its stamp is old: by it the clocks of the others may seem ahead. */
 static bool somebody_silent(const struct ledger *l)
 {
-	for (size_t i = 0; i < l->n_members; i++) {
-		if (l->members[i].silent)
+	for (size_t i = 0; i < l->members.n; i++) {
+		if (l->members.v[i].silent)
 			return true;
 	}
 	return false;
@@ -125,7 +125,7 @@ static bool somebody_silent(const struct ledger *l)
  */
 static void check_clock(struct ledger *l, struct step *s, const struct member *me)
 {
-	l->ahead_ticks = leader_stamp_fits(l, me->stamp_us) || somebody_silent(l) ? 0 : l->ahead_ticks + 1;
+	l->leader.ahead_ticks = leader_stamp_fits(l, me->stamp_us) || somebody_silent(l) ? 0 : l->leader.ahead_ticks + 1;
 	if (leader_clock_wrong(l))
 		ledger_alarm(l, s, ALARM_CLOCK, l->conf.node,
 			     "the clock of this node is far ahead of the others': set it right");
@@ -137,7 +137,7 @@ void leader_on_tick(struct ledger *l, struct step *s, struct member *from,
 {
 	from->stamp_us = m->tick.stamp_us;
 	from->gate_shut = !m->tick.gate;
-	if (!l->term.open || m->term != l->number)
+	if (!l->term.open || m->term != l->view.number)
 		return;
 	from->ticked = true;
 	from->ticked_at = s->now;
@@ -169,10 +169,10 @@ void leader_review(struct ledger *l)
 	now = ledger_member(l, l->term.leader);
 	if (now && can_lead(l, now))
 		return;
-	l->term.leader = 0;
-	for (size_t i = 0; i < l->n_members && l->term.leader == 0; i++) {
-		if (can_lead(l, &l->members[i]))
-			l->term.leader = l->members[i].node;
+	term_set_leader(l, 0);
+	for (size_t i = 0; i < l->members.n && l->term.leader == 0; i++) {
+		if (can_lead(l, &l->members.v[i]))
+			term_set_leader(l, l->members.v[i].node);
 	}
 }
 
@@ -183,8 +183,8 @@ int64_t leader_age_us(const struct ledger *l, struct mono now)
 	uint32_t votes = 0;
 	size_t n = 0;
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 		size_t at;
 
 		if (!l->term.open || !m->ticked || !voters_match(&l->term.record, m))
@@ -199,4 +199,14 @@ int64_t leader_age_us(const struct ledger *l, struct mono now)
 			return mono_diff_us(now, by_age[i]->ticked_at);
 	}
 	return -1;
+}
+
+void leader_note_clock(struct member *m, int64_t stamp_us)
+{
+	m->stamp_us = stamp_us;
+}
+
+bool ledger_is_leader(const struct ledger *l)
+{
+	return term_committed(l) && l->term.leader == l->conf.node && l->catchup.follow == FOLLOW_CAUGHT_UP && !l->repair.needed;
 }

@@ -216,7 +216,7 @@ void ledger_command_out(const struct msg_command *c, struct buf *out)
 }
 
 /* A voters' record stands alone: whether it is accepted hangs on what is committed before. */
-static int command_in(struct wire *w, struct ledger_msg *m)
+static int batch_in(struct wire *w, struct ledger_msg *m)
 {
 	bool alone = true;
 	struct msg_command c;
@@ -233,7 +233,7 @@ static int command_in(struct wire *w, struct ledger_msg *m)
 	return alone || m->command.kind == ENTRY_COMMAND ? 0 : -EBADMSG;
 }
 
-static void command_out(const struct ledger_msg *m, struct buf *out)
+static void batch_out(const struct ledger_msg *m, struct buf *out)
 {
 	ledger_command_out(&m->command, out);
 	buf_add(out, m->command.more.p, wire_left(&m->command.more));
@@ -474,7 +474,7 @@ static const struct row {
 	[MSG_STATE]   = { HEAD_SIZE + 48 + 48 + 1 + 4 + 2, state_in,   state_out   },
 	[MSG_PROMISE] = { HEAD_SIZE,                       promise_in, promise_out },
 	[MSG_OPEN]    = { HEAD_SIZE + 24 + 4,              open_in,    open_out    },
-	[MSG_COMMAND] = { HEAD_SIZE + 1 + 28 + 8 + 4,      command_in, command_out },
+	[MSG_COMMAND] = { HEAD_SIZE + 1 + 28 + 8 + 4,      batch_in,   batch_out   },
 	[MSG_ACK]     = { HEAD_SIZE + 8,                   ack_in,     ack_out     },
 	[MSG_TICK]    = { HEAD_SIZE + 16 + 1,              tick_in,    tick_out    },
 	[MSG_FETCH]   = { HEAD_SIZE + 24,                  fetch_in,   fetch_out   },

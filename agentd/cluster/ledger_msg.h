@@ -180,6 +180,10 @@ size_t ledger_entry_size(const struct ledger_entry *e);
 
 /* The voters' record that comes with a sound entry; false: none does. */
 bool ledger_entry_voters(const struct ledger_entry *e, struct ledger_voters *ret);
+const struct ledger_voter *voters_find(const struct ledger_voters *v, uint32_t node);
+uint32_t voters_votes(const struct ledger_voters *v);
+uint32_t voters_needed(const struct ledger_voters *v);
+bool voters_change_fits(const struct ledger_voters *before, const struct ledger_voters *after);
 /* Exactly two have a vote, as many each. */
 bool ledger_voters_two(const struct ledger_voters *v);
 

@@ -21,16 +21,16 @@ void pair_note_steady(struct ledger *l)
 {
 	const struct member *me = ledger_member(l, l->conf.node);
 
-	if (l->steady || !me || me->regressed || l->failed || l->barred)
+	if (l->pair.steady || !me || me->regressed || l->log.failed || l->catchup.barred)
 		return;
-	l->steady = l->follow == FOLLOW_CAUGHT_UP && l->term.commit >= l->term.open_index &&
+	l->pair.steady = l->catchup.follow == FOLLOW_CAUGHT_UP && l->term.commit >= l->term.open_index &&
 		    me->acked >= l->term.open_index && voters_match(&l->term.record, me) &&
 		    voters_find(&l->term.record, me->node)->votes > 0;
 }
 
 bool pair_steady(const struct ledger *l)
 {
-	return l->steady && !l->repair.needed && log_record(l) <= l->committed;
+	return l->pair.steady && !l->repair.needed && log_record(l) <= l->log.committed;
 }
 
 static const struct off_proof *about(const struct off_proof *list, size_t n, uint32_t node)
@@ -44,13 +44,13 @@ static const struct off_proof *about(const struct off_proof *list, size_t n, uin
 
 static const struct off_proof *proof_of(const struct ledger *l, uint32_t node)
 {
-	return about(l->proven, l->n_proven, node);
+	return about(l->pair.proven, l->pair.n_proven, node);
 }
 
 /* Its vote cannot be given here any more: it is away, or its store is not the one that has it. */
 static bool is_out(const struct ledger_voters *v, const struct member *m)
 {
-	return !m || (m->spoken && !(view_trusted(m) && voters_match(v, m)));
+	return !m || (m->spoken && !(member_trusted(m) && voters_match(v, m)));
 }
 
 static enum ledger_proof proof_kind(const struct off_proof *p)
@@ -139,28 +139,28 @@ bool pair_listed(const struct ledger_open *a, const struct ledger_open *b)
 
 void pair_view(struct ledger *l)
 {
-	l->occasion++;
-	l->n_mine = 0;
+	l->pair.occasion++;
+	l->pair.n_mine = 0;
 }
 
 void pair_round(struct ledger *l)
 {
-	l->n_proven = 0;
-	for (size_t i = 0; i < l->n_mine; i++)
-		l->mine[i].said = false;
+	l->pair.n_proven = 0;
+	for (size_t i = 0; i < l->pair.n_mine; i++)
+		l->pair.mine[i].said = false;
 }
 
 /* After the STATE of the round: before it nothing of this node counts. */
 void pair_say(struct ledger *l, struct step *s)
 {
-	for (size_t i = 0; i < l->n_mine && l->state_sent; i++) {
+	for (size_t i = 0; i < l->pair.n_mine && l->view.state_sent; i++) {
 		struct ledger_msg m = { .type = MSG_PROOF,
-					.proof = { .node = l->mine[i].node,
-						   .proof = l->mine[i].proof } };
+					.proof = { .node = l->pair.mine[i].node,
+						   .proof = l->pair.mine[i].proof } };
 
-		if (l->mine[i].said)
+		if (l->pair.mine[i].said)
 			continue;
-		l->mine[i].said = true;
+		l->pair.mine[i].said = true;
 		ledger_say(l, s, LEDGER_CLASS_ACK, &m);
 	}
 }
@@ -178,21 +178,16 @@ static void note(struct off_proof *list, size_t *n, const struct off_proof *p)
 }
 
 /* The last word on a node counts: a person's may come when a device has failed. */
-void pair_on_proof(struct ledger *l, struct step *s, struct member *from,
-		   const struct ledger_msg *m)
+void pair_note_proof(struct ledger *l, const struct member *from, const struct ledger_msg *m)
 {
 	struct off_proof p = { .node = m->proof.node, .by = from->node, .proof = m->proof.proof };
 
-	(void)s;
-	if (l->term.open)
-		return;
-	note(l->proven, &l->n_proven, &p);
-	view_fix_number(l);
+	note(l->pair.proven, &l->pair.n_proven, &p);
 }
 
 static const struct off_proof *my_proof(const struct ledger *l, uint32_t node)
 {
-	return about(l->mine, l->n_mine, node);
+	return about(l->pair.mine, l->pair.n_mine, node);
 }
 
 static void prove(struct ledger *l, struct step *s, uint32_t node, enum ledger_proof proof)
@@ -202,7 +197,7 @@ static void prove(struct ledger *l, struct step *s, uint32_t node, enum ledger_p
 
 	if (before && before->proof == proof)
 		return;
-	note(l->mine, &l->n_mine, &p);
+	note(l->pair.mine, &l->pair.n_mine, &p);
 	pair_say(l, s);
 }
 
@@ -210,11 +205,11 @@ const struct ledger_voter *pair_other(const struct ledger *l)
 {
 	const struct ledger_voter *other = NULL;
 
-	if (!l->voters.pair || status_role(l) != LEDGER_VOTER)
+	if (!l->log.voters.pair || voters_role(l) != LEDGER_VOTER)
 		return NULL;
-	for (size_t i = 0; i < l->voters.n; i++) {
-		if (l->voters.v[i].votes > 0 && l->voters.v[i].node != l->conf.node)
-			other = &l->voters.v[i];
+	for (size_t i = 0; i < l->log.voters.n; i++) {
+		if (l->log.voters.v[i].votes > 0 && l->log.voters.v[i].node != l->conf.node)
+			other = &l->log.voters.v[i];
 	}
 	return other;
 }
@@ -232,12 +227,12 @@ bool ledger_half(const struct ledger *l, struct ledger_half *ret)
 {
 	const struct ledger_voter *other = pair_other(l);
 
-	if (!other || !pair_steady(l) || !l->has_view || !l->quorate || l->term.open || ledger_member(l, other->node) ||
+	if (!other || !pair_steady(l) || !l->view.known || !l->input.quorate || l->term.open || ledger_member(l, other->node) ||
 	    my_proof(l, other->node))
 		return false;
-	*ret = (struct ledger_half){ .occasion = l->occasion,
+	*ret = (struct ledger_half){ .occasion = l->pair.occasion,
 				     .node = other->node,
-				     .on_ring = is_among(l->view.nodes, l->view.n_nodes, other->node) };
+				     .on_ring = is_among(l->view.current.nodes, l->view.current.n_nodes, other->node) };
 	return true;
 }
 
@@ -246,7 +241,7 @@ void ledger_proven(struct ledger *l, uint64_t occasion, uint32_t node, struct mo
 {
 	struct step s = { .now = now, .out = out };
 
-	if (occasion == l->occasion && l->has_view && !ledger_member(l, node))
+	if (occasion == l->pair.occasion && l->view.known && !ledger_member(l, node))
 		prove(l, &s, node, LEDGER_FENCED);
 }
 
@@ -255,12 +250,12 @@ static int may_force(const struct ledger *l, struct err *ret_err)
 	if (l->term.open)
 		return err_set(ret_err, -EALREADY,
 			       "this node's ledger is open: there is nothing to force");
-	if (!l->has_view || status_role(l) != LEDGER_VOTER)
+	if (!l->view.known || voters_role(l) != LEDGER_VOTER)
 		return err_set(ret_err, -EAGAIN, "this node has no vote that it could go on with");
 	if (!version_settled(l))
 		return err_set(ret_err, -EAGAIN,
 			       "some agents of this cluster are of an older version, which knows no such thing");
-	if (!l->quorate)
+	if (!l->input.quorate)
 		return err_set(ret_err, -EAGAIN,
 			       "corosync itself is not quorate here: lower its expected votes first "
 			       "(corosync-quorumtool -e)");
@@ -271,18 +266,18 @@ static int force_fits(const struct ledger *l, const uint32_t *nodes, size_t n,
 		      struct err *ret_err)
 {
 	for (size_t i = 0; i < n; i++) {
-		const struct ledger_voter *voter = voters_find(&l->voters, nodes[i]);
+		const struct ledger_voter *voter = voters_find(&l->log.voters, nodes[i]);
 
 		if (!voter || voter->votes == 0)
 			return err_set(ret_err, -EINVAL, "node %u has no vote", nodes[i]);
-		if (!is_out(&l->voters, ledger_member(l, nodes[i])))
+		if (!is_out(&l->log.voters, ledger_member(l, nodes[i])))
 			return err_set(ret_err, -EINVAL, "node %s is here: it cannot be off",
 				       voter->name);
 	}
-	for (size_t i = 0; i < l->voters.n; i++) {
-		const struct ledger_voter *voter = &l->voters.v[i];
+	for (size_t i = 0; i < l->log.voters.n; i++) {
+		const struct ledger_voter *voter = &l->log.voters.v[i];
 
-		if (voter->votes > 0 && is_out(&l->voters, ledger_member(l, voter->node)) &&
+		if (voter->votes > 0 && is_out(&l->log.voters, ledger_member(l, voter->node)) &&
 		    !is_among(nodes, n, voter->node))
 			return err_set(ret_err, -EINVAL,
 				       "node %s is not here either: see that it is off, and name it "

@@ -19,41 +19,48 @@ struct step {
  * and never decided by).
  */
 struct member {
+	/* Owner: ledger_member.c, which also clears the whole row for each round. */
 	uint32_t node;
-	/* a round has been made for it in this view at once, see ledger_view.c */
-	bool relisted;
-
-	/* Of the round. */
 	/* its STATE of this round has been counted: nothing of it counts before */
 	bool spoken;
+	/* it lacks the version that is spoken here, and never counts as spoken in this view */
+	bool outdated;
+	struct msg_state state;		/* valid if spoken */
+
+	/* Owner: ledger_view.c */
+	bool relisted;			/* a round has been made for it in this view at once */
 	/* its STATE shows another cluster: nothing of it counts (of this view) */
 	bool foreign;
-	/* likewise: it does not speak what is spoken here, and never counts as spoken */
-	bool outdated;
-	bool strange;			/* a message of it was in a version that is not known here */
 	bool promised;			/* this round's term */
+
+	/* Owner: ledger_voters.c */
 	bool regressed;			/* its store has lost something: no vote (rule L7) */
-	struct msg_state state;		/* valid if spoken */
+	uint64_t acked;			/* durable up to here in this term; 0: not even the OPEN */
+	bool wants_in, join_arbiter;
+	char join_name[LEDGER_NAME_MAX];
+
+	/* Owner: ledger_leader.c */
 	int64_t stamp_us;		/* its clock as of its STATE or last tick; 0: not known */
 	bool gate_shut;			/* as of its last tick */
-	/* of its state, as of its last tick */
-	struct ledger_digest digests[LEDGER_DIGESTS];
+	bool ticked, silent;		/* in the open term */
+	struct mono ticked_at;
+	/* of each other member, since its own last one */
+	uint32_t ticks_since[ORDER_MEMBERS_MAX];
+
+	/* Owner: ledger_answer.c */
+	uint64_t heard;			/* number of its last tick that came here; 0: none in this term */
+	uint64_t answered;		/* number of our last tick that had come to it, as of its last one */
+
+	/* Owner: ledger_digest.c */
+	struct ledger_digest digests[LEDGER_DIGESTS];	/* of its state, as of its last tick */
 	size_t n_digests;
 	/* at this index it was compared last, and was of the majority, or not */
 	uint64_t judged_at;
 	bool agrees, differs;
 	struct ledger_digest other;	/* the last one that was not the majority's */
 
-	/* Of the open term. */
-	uint64_t acked;			/* durable up to here; 0: not even the OPEN */
-	uint64_t heard;			/* number of its last tick that came here; 0: none in this term */
-	uint64_t answered;		/* number of our last tick that had come to it, as of its last one */
-	bool ticked, silent;
-	struct mono ticked_at;
-	/* of each other member, since its own last one */
-	uint32_t ticks_since[ORDER_MEMBERS_MAX];
-	bool wants_in, join_arbiter;
-	char join_name[LEDGER_NAME_MAX];
+	/* Owner: ledger_version.c */
+	bool strange;			/* a message of it was in a version that is not known here */
 };
 
 /*
@@ -116,6 +123,8 @@ struct fetched {
  * continues from @hold_from to term.next - 1 without a gap.
  */
 struct catchup {
+	enum follow follow;
+	bool barred;			/* this log contradicts the others' committed entries */
 	uint64_t want;			/* next index to be fetched */
 	uint64_t hold_from;		/* first one that need not be fetched */
 	VEC(struct ledger_entry *) held;
@@ -178,135 +187,218 @@ struct alarmed {
 	char text[ERR_TEXT_MAX];
 };
 
+/*
+ * Every file may read every part; only the part's owner writes it. The owners stand in the order of
+ * their calls: a file calls only files that are named below it. tests/lint/ledger_owners.py reads
+ * the "Owner" comments here and in struct member, and checks both rules.
+ */
 struct ledger {
+	/* Owner: ledger.c */
 	struct ledger_conf conf;
-	struct id store, cluster;
-	bool cluster_written;		/* handed to the store */
-	bool failed;			/* the disk: it never gets a write again (rule L2) */
-	int load_error;			/* what was wrong with what the disk held: failed, then */
-	bool barred;			/* this log contradicts the others' committed entries */
-	bool joining, join_arbiter;	/* asks to be let in; as what */
-	bool rejoins;			/* blank, and joining without a person's word: see ledger_image.lost */
+	struct {
+		bool quorate;			/* corosync's gate (rule L8) */
+		uint64_t bad_messages;
+	} input;
 
-	/*
-	 * The log above its base: log.v[i] has index base.index + 1 + i. durable <= handed <=
-	 * log_last; base.index <= handed; base.index <= applied <= committed <= log_last;
-	 * entries up to committed are never cut.
-	 */
-	VEC(struct ledger_entry *) log;
-	VEC(uint64_t) records;		/* indexes of the voters' records in it */
-	struct ledger_voters voters;	/* the last of them, or the base's: in force (rule L8) */
-	struct base base;
-	bool base_unwritten;		/* the next write brings it to the disk */
-	bool snapshot_asked;		/* LEDGER_SNAPSHOT is out */
-	/* from where the log's length is counted: the base's index, or where the state was too
-	 * long for a snapshot */
-	uint64_t long_from;
-	size_t long_bytes;		/* of the applied entries from there on */
-	unsigned int serving_ticks;	/* somebody fetches from here: the log is let grow so long */
-	uint64_t durable, handed;
-	uint64_t truncate_from;		/* to be deleted on disk with the next write; 0: nothing */
-	uint64_t committed, committed_durable, applied;
-	uint64_t promised, want_promised;	/* durable; to be made durable */
-	struct writing writing;
-	struct mono written_at;
+	/* Owner: ledger_status.c */
+	struct {
+		struct ledger_status told;	/* as of the last LEDGER_CHANGED */
+		char why[160];
+	} status;
 
-	/* The view and its round. */
-	bool has_view, quorate;
-	struct view view;
-	uint64_t digest;
-	struct member members[ORDER_MEMBERS_MAX];	/* sorted by node, one each */
-	size_t n_members;
-	uint64_t round;
-	struct mono round_since;
-	unsigned int futile;		/* rounds of this view that have not opened */
-	unsigned int reopened;		/* rounds of this view after one that has, at most REOPENED_MAX */
-	unsigned int relists;		/* rounds that this node has begun so that the OPEN lists all */
-	bool state_sent, open_sent;
-	bool promising, promise_sent;	/* want_promised is this round's term; said so */
-	uint64_t number;		/* this round's term; 0: not yet known */
-	bool openable;			/* a majority has promised, at openable_since */
-	struct mono openable_since;
-	bool was_open;			/* this agent has been in a term whose OPEN was committed; the last one ended then: */
-	struct mono open_until;
+	/* Owner: ledger_view.c */
+	struct {
+		bool known;			/* this agent is in a view */
+		struct view current;
+		uint64_t digest;
+		uint64_t round;
+		struct mono round_since;
+		unsigned int futile;		/* rounds of this view that have not opened */
+		unsigned int reopened;		/* rounds of this view after one that has, at most REOPENED_MAX */
+		unsigned int relists;		/* rounds that this node has begun so that the OPEN lists all */
+		bool state_sent, open_sent;
+		bool promising, promise_sent;	/* want_promised is this round's term; said so */
+		uint64_t number;		/* this round's term; 0: not yet known */
+		bool openable;			/* a majority has promised, at openable_since */
+		struct mono openable_since;
+		bool was_open;			/* this agent has been in a term whose OPEN was committed; the last one ended then: */
+		struct mono open_until;
+		/* voters.seen as of the round's start: the STATE tells this */
+		struct ledger_seen said[LEDGER_VOTERS_MAX];
+		size_t n_said;
+	} view;
 
-	/* Rule L9. */
-	bool steady;			/* this agent has voted in an open term */
-	uint64_t occasion;		/* counts the views */
-	struct off_proof mine[LEDGER_VOTERS_MAX];	/* what this node has proven in this view */
-	size_t n_mine;
-	struct off_proof proven[LEDGER_VOTERS_MAX];	/* what has been said of it in this round */
-	size_t n_proven;
+	/* Owner: ledger_propose.c */
+	struct {
+		struct proposal *pending, **pending_end;
+		struct proposal **fresh;	/* from here on none has been sent in any term */
+		size_t n_pending;
+		/* some proposal before @fresh is to be sent in this term (again) */
+		bool unsent;
+		/* own messages with proposals that have not come back in this term */
+		unsigned int under_way;
+	} propose;
 
-	struct term term;
-	enum follow follow;
-	uint64_t last_acked;		/* in this term */
-	/*
-	 * Of the last term that this node has followed, caught up, and that a round of this view has
-	 * ended: somebody has acknowledged it up to @sure. term 0: none, or another one is open.
-	 */
-	struct ended {
-		uint64_t term, sure;
-	} ended;
+	/* Owner: ledger_pair.c */
+	struct {
+		bool steady;			/* this agent has voted in an open term */
+		uint64_t occasion;		/* counts the views */
+		struct off_proof mine[LEDGER_VOTERS_MAX];	/* what this node has proven in this view */
+		size_t n_mine;
+		struct off_proof proven[LEDGER_VOTERS_MAX];	/* what has been said of it in this round */
+		size_t n_proven;
+	} pair;
+
+	/* Owner: ledger_catchup.c */
 	struct catchup catchup;
-	uint64_t loaded;		/* the log's last index when the store was read; 0 once it has followed a term */
-	/* own ticks to wait before a voters' record is proposed again */
-	unsigned int admission_ticks;
-	struct ledger_exit exits[LEDGER_VOTERS_MAX];	/* as last told: who is to go */
-	size_t n_exits;
 
-	uint8_t version;		/* that is spoken in this round, see ledger_version.c */
-	uint8_t level;			/* that all speak for good, by this node's state; 0: not said */
-	uint64_t ticks;			/* number of the last one that this agent has made */
+	/* Owner: ledger_snapshot.c */
+	struct {
+		bool asked;			/* LEDGER_SNAPSHOT is out */
+		/* from where the log's length is counted: the base's index, or where the state was too
+		 * long for a snapshot */
+		uint64_t long_from;
+		size_t long_bytes;		/* of the applied entries from there on */
+		unsigned int serving_ticks;	/* somebody fetches from here: the log is let grow so long */
+		/* this node (0: none) waits for a snapshot that reaches this index */
+		uint32_t repair_for;
+		uint64_t repair_from;
+	} snapshot;
 
-	/* of this node's state, the newest last */
-	struct ledger_digest digests[LEDGER_DIGESTS];
-	size_t n_digests;
-	uint64_t judged_at;		/* index at which there was a majority last */
-	uint64_t tie_at;		/* a later one at which there was none; 0: there is no such */
+	/* Owner: ledger_voters.c */
+	struct {
+		/* what this agent remembers of the voters' stores */
+		struct ledger_seen seen[LEDGER_VOTERS_MAX];
+		size_t n_seen;
+		/* own ticks to wait before a voters' record is proposed again */
+		unsigned int admission_ticks;
+		struct ledger_exit exits[LEDGER_VOTERS_MAX];	/* as last told: who is to go */
+		size_t n_exits;
+	} voters;
+
+	/* Owner: ledger_leader.c */
+	struct {
+		/* own ticks in a row that showed this node's clock far ahead */
+		unsigned int ahead_ticks;
+	} leader;
+
+	/* Owner: ledger_answer.c */
+	struct {
+		uint64_t ticks;			/* number of the last one that this agent has made */
+	} answer;
+
+	/* Owner: ledger_digest.c */
+	struct {
+		/* of this node's state, the newest last */
+		struct ledger_digest own[LEDGER_DIGESTS];
+		size_t n_own;
+		uint64_t judged_at;		/* index at which there was a majority last */
+		uint64_t tie_at;		/* a later one at which there was none; 0: there is no such */
+	} digest;
 	struct repair repair;
-	/* who is to get a snapshot that is new enough for this index, once there is one; 0: nobody */
-	uint32_t repair_for;
-	uint64_t repair_from;
 
-	struct proposal *pending, **pending_end;
-	struct proposal **fresh;	/* from here on none has been sent in any term */
-	size_t n_pending;
-	/* some proposal before @fresh is to be sent in this term (again) */
-	bool unsent;
-	/* own messages with proposals that have not come back in this term */
-	unsigned int under_way;
-	uint64_t nonce;
+	/* Owner: ledger_log.c */
+	struct {
+		struct id store, cluster;
+		bool cluster_written;		/* handed to the store */
+		bool failed;			/* the disk: it never gets a write again (rule L2) */
+		int load_error;			/* what was wrong with what the disk held: failed, then */
+		/*
+		 * The log above its base: entries.v[i] has index base.index + 1 + i. durable <= handed <=
+		 * log_last; base.index <= handed; base.index <= applied <= committed <= log_last;
+		 * entries up to committed are never cut.
+		 */
+		VEC(struct ledger_entry *) entries;
+		VEC(uint64_t) records;		/* indexes of the voters' records in it */
+		struct ledger_voters voters;	/* the last of them, or the base's: in force (rule L8) */
+		struct base base;
+		bool base_unwritten;		/* the next write brings it to the disk */
+		uint64_t durable, handed;
+		uint64_t truncate_from;		/* to be deleted on disk with the next write; 0: nothing */
+		uint64_t committed, committed_durable, applied;
+		uint64_t promised, want_promised;	/* durable; to be made durable */
+		struct writing writing;
+		struct mono written_at;
+		uint64_t last_acked;		/* in this term */
+		/*
+		 * Of the last term that this node has followed, caught up, and that a round of this view has
+		 * ended: somebody has acknowledged it up to @sure. term 0: none, or another one is open.
+		 */
+		struct ended {
+			uint64_t term, sure;
+		} ended;
+		uint64_t loaded;		/* the log's last index when the store was read; 0 once it has followed a term */
+	} log;
 
-	/* what this agent remembers of the voters' stores */
-	struct ledger_seen seen[LEDGER_VOTERS_MAX];
-	size_t n_seen;
-	/* the same as of the round's start: what the STATE tells */
-	struct ledger_seen said[LEDGER_VOTERS_MAX];
-	size_t n_said;
+	/* Owner: ledger_version.c */
+	struct {
+		uint8_t spoken;			/* in this round */
+		uint8_t level;			/* that all speak for good, by this node's state; 0: not said */
+	} version;
 
-	/* own ticks in a row that showed this node's clock far ahead */
-	unsigned int ahead_ticks;
-	struct wall wall;		/* as last told, at wall_at; 0: never */
-	struct mono wall_at;
-	VEC(struct alarmed) alarmed;	/* one of each kind and node that there has been */
-	uint64_t bad_messages;
-	struct ledger_status told;	/* as of the last LEDGER_CHANGED */
-	char why[160];
+	/* Owner: ledger_out.c */
+	struct {
+		VEC(struct alarmed) alarmed;	/* one of each kind and node that there has been */
+	} out;
+
+	/* Owner: ledger_term.c */
+	struct term term;
+
+	/* Owner: ledger_member.c */
+	struct {
+		struct member v[ORDER_MEMBERS_MAX];	/* sorted by node, one each */
+		size_t n;
+	} members;
+
+	/* Owner: ledger_self.c */
+	struct {
+		bool joining, join_arbiter;	/* asks to be let in; as what */
+		bool rejoins;			/* blank, and joining without a person's word: see ledger_image.lost */
+		uint64_t ids_taken;		/* the nonces go on from conf.first_nonce */
+		struct wall wall;		/* as last told, at wall_at; 0: never */
+		struct mono wall_at;
+	} self;
 };
 
-/* ledger.c */
-struct member *ledger_member(const struct ledger *l, uint32_t node);	/* NULL: not in the view */
+/* ledger_self.c */
 int64_t ledger_wall_us(const struct ledger *l, struct mono now);		/* 0: not known */
+void self_set_wall(struct ledger *l, struct mono now, struct wall wall);
+struct command_id self_take_id(struct ledger *l);
+void self_join(struct ledger *l, bool arbiter);		/* a person has asked for it */
+void self_rejoin(struct ledger *l);			/* the store replaces a damaged one */
+void self_resume_join(struct ledger *l);		/* the log shows an unfinished join */
+void self_end_join(struct ledger *l);
+
+/* ledger_member.c */
+struct member *ledger_member(const struct ledger *l, uint32_t node);	/* NULL: not in the view */
+/* Its STATE has counted, and it may vote as far as that tells. */
+bool member_trusted(const struct member *m);
+bool voters_match(const struct ledger_voters *v, const struct member *m);
+uint32_t voters_count(const struct ledger *l, const struct ledger_voters *v,
+		      bool (*holds)(const struct member *));
+/* by node, heard or not */
+uint32_t voters_present(const struct ledger *l, const struct ledger_voters *v);
+void member_list(struct ledger *l);			/* fills the table for a new view */
+void member_round(struct ledger *l);			/* clears what the last round has said */
+void member_note_state(struct member *m, const struct msg_state *state);
+void member_take_out(struct member *m);			/* @m lacks the version of this view */
+void member_admit(struct member *m, uint64_t index);	/* the record at @index lets @m in */
+
+/* ledger_term.c */
+bool term_committed(const struct ledger *l);		/* a majority holds the OPEN */
+void term_open(struct ledger *l, const struct member *source, const struct msg_open *o);
+void term_close(struct ledger *l);
+uint64_t term_take_index(struct ledger *l);
+int term_take_record(struct ledger *l, const struct ledger_entry *e);	/* 0 or -EBADMSG */
+void term_commit(struct ledger *l, uint64_t held);	/* a majority holds the log up to @held */
+void term_set_leader(struct ledger *l, uint32_t node);
+
+/* ledger_out.c */
 void ledger_say(struct ledger *l, struct step *s, enum ledger_class class, struct ledger_msg *m);
 /* @node: whom it is about. */
 void ledger_alarm(struct ledger *l, struct step *s, enum ledger_alarm alarm, uint32_t node,
 		  const char *fmt, ...) __attribute__((format(printf, 5, 6)));
-/*
- * An accepted command or OPEN, owned by the callee: gives it its index and lets this node
- * follow.
- */
-void ledger_accept(struct ledger *l, struct step *s, struct ledger_entry *e);
+void out_free(struct ledger *l);
 
 /* ledger_view.c: rounds, promises, OPEN (rules L3, L4, L6). */
 /* @lost: the order itself is. */
@@ -320,12 +412,10 @@ void view_on_promise(struct ledger *l, struct step *s, struct member *from,
 		     const struct ledger_msg *m);
 void view_on_open(struct ledger *l, struct step *s, struct member *from,
 		  const struct ledger_msg *m);
+void view_on_proof(struct ledger *l, struct step *s, struct member *from,
+		   const struct ledger_msg *m);
 /* The promiser that the view may open from, or NULL while it may not. */
 struct member *view_source(const struct ledger *l);
-/* The round's term, if it can be told by now. */
-void view_fix_number(struct ledger *l);
-/* Its STATE has counted, and it may vote as far as that tells. */
-bool view_trusted(const struct member *m);
 /* Nothing more is to be expected of @m before the term opens. */
 bool view_settled(const struct ledger *l, const struct member *m);
 
@@ -336,13 +426,24 @@ const struct ledger_entry *log_get(const struct ledger *l, uint64_t index);
 uint64_t log_last(const struct ledger *l);
 /* 0 at index 0 and above the end */
 uint64_t log_term(const struct ledger *l, uint64_t index);
-int log_take_voters(struct ledger *l);				/* the last record is in force */
 /* What was loaded and is not known to be committed may have been heard above a hole, see ledger_catchup.c. */
 bool log_doubtful(const struct ledger *l);
 uint64_t log_record(const struct ledger *l);		/* its index, or the base's */
-/* Forgets the first entries, up to @index, which has a base by now. */
-void log_drop(struct ledger *l, uint64_t index);
-int log_load(struct ledger *l, struct ledger_image *image);
+uint64_t log_admitted(const struct ledger *l, uint32_t node, const struct id *store);
+/* The same by the base and the first @n records alone. */
+uint64_t log_admitted_by(const struct ledger *l, size_t n, uint32_t node,
+			    const struct id *store);
+/* This store is in the base or in a record up to @index. */
+bool log_voted(const struct ledger *l, uint64_t index);
+bool log_half_joined(const struct ledger *l);
+/* Takes over the image's entries and @base. After an error the log is empty and has failed. */
+void log_load(struct ledger *l, struct ledger_image *image, const struct base *base, int base_error);
+void log_free(struct ledger *l);
+void log_set_cluster(struct ledger *l, struct id cluster);	/* changes a blank store only */
+void log_set_base(struct ledger *l, const struct base *b);	/* takes over the bytes of @b */
+void log_promise(struct ledger *l, uint64_t term);		/* the next write makes it durable */
+void log_begin_term(struct ledger *l);
+void log_end_doubt(struct ledger *l);				/* the log matches the source's */
 void log_append(struct ledger *l, struct ledger_entry *e);
 void log_cut(struct ledger *l, uint64_t from);			/* above committed only */
 void log_forget_unwritten(struct ledger *l);
@@ -352,35 +453,35 @@ void log_on_late_ack(struct ledger *l, const struct ledger_msg *m);	/* of an ear
 /* memory and disk are the same */
 bool log_at_rest(const struct ledger *l);
 void log_write(struct ledger *l, struct step *s, bool even_if_only_committed);
-void log_on_ack(struct ledger *l, struct step *s, struct member *from, const struct ledger_msg *m);
 /* Says what is durable and has not been said; after each write, or when it has become worth saying. */
 void log_acknowledge(struct ledger *l, struct step *s);
-void log_count(struct ledger *l, struct step *s);			/* what is committed now */
-void log_apply(struct ledger *l, struct step *s);
+void log_count(struct ledger *l);		/* commits what a majority holds of the open term */
+/* Emits LEDGER_APPLY for the next committed entry and returns the entry; NULL: all are applied. */
+const struct ledger_entry *log_apply_next(struct ledger *l, struct step *s);
+void log_restart_at_base(struct ledger *l);	/* the entries above the base are applied anew */
 void log_written(struct ledger *l, struct step *s, const struct err *err);
 void log_tick(struct ledger *l, struct step *s);
 
 /* ledger_catchup.c */
 void catchup_start(struct ledger *l, struct step *s);
 void catchup_stop(struct ledger *l);
-void catchup_hold(struct ledger *l, struct ledger_entry *e);
+void catchup_free(struct ledger *l);
+/* A store that has left follows no more. */
+void catchup_stop_if_left(struct ledger *l);
+/* Takes over an accepted command or OPEN, gives it its index, and appends or holds it. */
+void catchup_accept(struct ledger *l, struct ledger_entry *e);
 void catchup_tick(struct ledger *l, struct step *s);
 void catchup_on_fetch(struct ledger *l, struct step *s, struct member *from,
 		      const struct ledger_msg *m);
 void catchup_on_entries(struct ledger *l, struct step *s, struct member *from,
 			const struct ledger_msg *m);
-
-/* The server of the moment is asked for what comes next. */
-size_t catchup_room(const struct ledger *l); /* in one part */
-void catchup_ask(struct ledger *l, struct step *s);
-/* The log ends at @index, and is the source's up to there. */
-void catchup_goes_on(struct ledger *l, struct step *s, uint64_t index);
+void catchup_on_part(struct ledger *l, struct step *s, struct member *from,
+		      const struct ledger_msg *m);
 
 /* ledger_version.c: which version is spoken, and by whom. */
 struct msg_speaks version_speaks(const struct ledger *l);
 void version_round(struct ledger *l);
 void version_review(struct ledger *l, struct step *s);		/* a STATE has come */
-bool version_may_say(const struct ledger *l, enum ledger_msg_type type);
 bool version_counts(const struct ledger *l, const struct member *from, const struct ledger_msg *m);
 void version_strange(struct ledger *l, struct step *s, struct member *from, uint8_t version);
 bool version_alarm_stands(const struct member *m);
@@ -399,34 +500,36 @@ void digest_say(const struct ledger *l, struct msg_tick *t);
 void repair_tick(struct ledger *l, struct step *s);
 void repair_round(struct ledger *l);				/* another one begins */
 void repair_ask(struct ledger *l, struct step *s);
+void repair_note_answer(struct ledger *l);
 bool repair_wants(const struct ledger *l, const struct member *from, const struct msg_snapshot *p);
 bool repair_fits(const struct ledger *l, const struct base *b);
-void repair_done(struct ledger *l, struct step *s);
-void digest_restored(struct ledger *l);				/* the state is another one */
-void repair_on_fetch(struct ledger *l, struct step *s, struct member *from, const struct ledger_msg *m);
-void repair_serve(struct ledger *l, struct step *s);		/* there is a new snapshot */
+void repair_finish(struct ledger *l, struct step *s);
+void digest_reset(struct ledger *l);				/* the state is another one */
 
 /* ledger_snapshot.c: what takes the place of the log's beginning. */
-int snapshot_load(struct ledger *l, struct ledger_snapshot *s);
 /* The base of a ledger that is born with the state @o, which this node alone has admitted. */
 int snapshot_import(struct ledger *l, struct step *s, const struct ledger_origin *o,
 		    struct err *ret_err);
 void snapshot_restore(struct ledger *l, struct step *s);	/* has the state taken from the base */
 void snapshot_count(struct ledger *l, const struct ledger_entry *applied);
 void snapshot_review(struct ledger *l, struct step *s);		/* asks for one when it is time */
-void snapshot_ask(struct ledger *l, struct step *s);
 void snapshot_hold(struct ledger *l);				/* somebody fetches */
 void snapshot_tick(struct ledger *l);
 void snapshot_serve(struct ledger *l, struct step *s, const struct member *to,
 		    const struct ledger_msg *fetch);
-void snapshot_on_part(struct ledger *l, struct step *s, struct member *from,
-		      const struct ledger_msg *m);
-void fetched_drop(struct fetched *f);
+void snapshot_on_repair_fetch(struct ledger *l, struct step *s, struct member *from, const struct ledger_msg *m);
+size_t snapshot_part_room(const struct ledger *l);		/* bytes in one part of a transfer */
+/* Frees the data of @s. The caller owns @ret also after -EBADMSG or -EPROTO (a newer version's). */
+int snapshot_load(struct ledger_snapshot *s, struct base *ret);
+/* Reads the head of @f into @b, which has its index already. False: the bytes are damaged. */
+bool snapshot_read(const struct fetched *f, struct base *b);
+void snapshot_set_base(struct ledger *l, struct base *b);	/* takes over the bytes of @b */
 
 /* ledger_leader.c: ticks, silence, the leader, the members' median clock (rules L10, L11). */
 void leader_on_tick(struct ledger *l, struct step *s, struct member *from,
 		    const struct ledger_msg *m);
 void leader_review(struct ledger *l);
+void leader_note_clock(struct member *m, int64_t stamp_us);
 bool leader_stamp_fits(const struct ledger *l, int64_t stamp_us);
 int64_t leader_clamp(const struct ledger *l, int64_t stamp_us);
 /* This node's clock has been far ahead for a while. */
@@ -434,33 +537,16 @@ bool leader_clock_wrong(const struct ledger *l);
 int64_t leader_age_us(const struct ledger *l, struct mono now);
 
 /* ledger_voters.c: who counts (rules L7, L8). */
-const struct ledger_voter *voters_find(const struct ledger_voters *v, uint32_t node);
-bool voters_match(const struct ledger_voters *v, const struct member *m);
-uint32_t voters_votes(const struct ledger_voters *v);
-uint32_t voters_needed(const struct ledger_voters *v);
-uint32_t voters_count(const struct ledger *l, const struct ledger_voters *v,
-		      bool (*holds)(const struct member *));
-/* by node, heard or not */
-uint32_t voters_present(const struct ledger *l, const struct ledger_voters *v);
-bool voters_change_fits(const struct ledger_voters *before, const struct ledger_voters *after);
-uint64_t voters_admitted(const struct ledger *l, uint32_t node, const struct id *store);
-/* The same by the base and the first @n records alone. */
-uint64_t voters_admitted_by(const struct ledger *l, size_t n, uint32_t node,
-			    const struct id *store);
-/* This store is in the base or in a record up to @index. */
-bool voters_voted(const struct ledger *l, uint64_t index);
-bool voters_half_joined(const struct ledger *l);
 /* A committed record has taken this store's vote, and it does not ask to be let in again. */
 bool voters_left(const struct ledger *l);
-void voters_accepted(struct ledger *l, const struct ledger_entry *e);
-bool voters_too_old(const struct ledger *l, const struct member *m, uint64_t acked);
+enum ledger_role voters_role(const struct ledger *l);
+void voters_accept(struct ledger *l, const struct ledger_entry *e);
 void voters_judge(struct ledger *l, struct step *s);
 void voters_remember(struct ledger *l, const struct member *m, uint64_t promised, uint64_t acked);
-void voters_applied(struct ledger *l, const struct ledger_entry *e);
-void voters_committed(struct ledger *l, const struct ledger_voters *v);
+void voters_note_applied(struct ledger *l, const struct ledger_entry *e);
+void voters_note_committed(struct ledger *l, const struct ledger_voters *v);
 void voters_tick(struct ledger *l, struct step *s);
-/* A store that has left follows no more. */
-void voters_review(struct ledger *l);
+void voters_on_ack(struct ledger *l, struct step *s, struct member *from, const struct ledger_msg *m);
 void voters_on_join(struct ledger *l, struct step *s, struct member *from,
 		    const struct ledger_msg *m);
 
@@ -479,23 +565,22 @@ bool pair_listed(const struct ledger_open *a, const struct ledger_open *b);	/* t
 void pair_say(struct ledger *l, struct step *s);		/* in each round */
 void pair_view(struct ledger *l);				/* another view: all is void */
 void pair_round(struct ledger *l);
-void pair_on_proof(struct ledger *l, struct step *s, struct member *from,
-		   const struct ledger_msg *m);
+void pair_note_proof(struct ledger *l, const struct member *from, const struct ledger_msg *m);
 
 /* ledger_propose.c: what this node has proposed and not yet seen committed. */
 void propose_flush(struct ledger *l, struct step *s);
-void propose_refused(struct ledger *l, const struct command_id *id);
-void propose_committed(struct ledger *l, const struct command_id *id);
+void propose_again(struct ledger *l, const struct command_id *id);
+void propose_forget(struct ledger *l, const struct command_id *id);
 void propose_new_term(struct ledger *l);
 void propose_tick(struct ledger *l);
 int propose_new(struct ledger *l, const void *data, size_t len, struct wall now,
 		struct command_id *ret_id, struct err *ret_err);
+void propose_init(struct ledger *l);
 void propose_free(struct ledger *l);
 void propose_on_command(struct ledger *l, struct step *s, struct member *from,
 			const struct ledger_msg *m);
 
 /* ledger_status.c */
-enum ledger_role status_role(const struct ledger *l);
 void status_explain(struct ledger *l);
 void status_note_change(struct ledger *l, struct step *s);
 

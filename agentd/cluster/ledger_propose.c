@@ -26,10 +26,10 @@ static struct proposal **say_commands(struct ledger *l, struct step *s, struct p
 		struct msg_command c = command_of(l, *at);
 		size_t before = bytes.len;
 
-		if ((*at)->sent_term == l->number)
+		if ((*at)->sent_term == l->view.number)
 			continue;
 		ledger_command_out(&c, &bytes);
-		if (first > 0 && (l->version == LEDGER_VERSION_OLDEST || bytes.len > LEDGER_COMMANDS_ROOM)) {
+		if (first > 0 && (l->version.spoken == LEDGER_VERSION_OLDEST || bytes.len > LEDGER_COMMANDS_ROOM)) {
 			bytes.len = before;
 			break;
 		}
@@ -37,13 +37,13 @@ static struct proposal **say_commands(struct ledger *l, struct step *s, struct p
 			first = bytes.len;
 			m.command = c;
 		}
-		(*at)->sent_term = l->number;
+		(*at)->sent_term = l->view.number;
 	}
 	if (first == 0)
 		return at;
 	m.command.more = wire_reader(bytes.data + first, bytes.len - first);
 	ledger_say(l, s, LEDGER_CLASS_COMMAND, &m);
-	l->under_way++;
+	l->propose.under_way++;
 	return at;
 }
 
@@ -54,38 +54,38 @@ static struct proposal **say_commands(struct ledger *l, struct step *s, struct p
  */
 void propose_flush(struct ledger *l, struct step *s)
 {
-	struct proposal **at = &l->pending;
+	struct proposal **at = &l->propose.pending;
 
-	if (l->follow != FOLLOW_CAUGHT_UP)
+	if (l->catchup.follow != FOLLOW_CAUGHT_UP)
 		return;
-	if (l->unsent) {
+	if (l->propose.unsent) {
 		while (*at)
 			at = say_commands(l, s, at);
-		l->fresh = at;
-		l->unsent = false;
+		l->propose.fresh = at;
+		l->propose.unsent = false;
 		return;
 	}
-	while (*l->fresh && (l->under_way == 0 || l->version == LEDGER_VERSION_OLDEST))
-		l->fresh = say_commands(l, s, l->fresh);
+	while (*l->propose.fresh && (l->propose.under_way == 0 || l->version.spoken == LEDGER_VERSION_OLDEST))
+		l->propose.fresh = say_commands(l, s, l->propose.fresh);
 }
 
 /* What was under way in the term before will not come back in this one. */
 void propose_new_term(struct ledger *l)
 {
-	l->unsent = l->n_pending > 0;
-	l->under_way = 0;
+	l->propose.unsent = l->propose.n_pending > 0;
+	l->propose.under_way = 0;
 }
 
 void propose_tick(struct ledger *l)
 {
-	for (const struct proposal *p = l->pending; p != *l->fresh && !l->unsent; p = p->next)
-		l->unsent = p->sent_term == 0;
+	for (const struct proposal *p = l->propose.pending; p != *l->propose.fresh && !l->propose.unsent; p = p->next)
+		l->propose.unsent = p->sent_term == 0;
 }
 
 /* Refused by all alike: it is sent again with the next tick. */
-void propose_refused(struct ledger *l, const struct command_id *id)
+void propose_again(struct ledger *l, const struct command_id *id)
 {
-	for (struct proposal *p = l->pending; p; p = p->next) {
+	for (struct proposal *p = l->propose.pending; p; p = p->next) {
 		if (command_id_equal(&p->id, id))
 			p->sent_term = 0;
 	}
@@ -95,22 +95,22 @@ static void forget(struct ledger *l, struct proposal **at)
 {
 	struct proposal *p = *at;
 
-	if (l->pending_end == &p->next)
-		l->pending_end = at;
-	if (l->fresh == &p->next)
-		l->fresh = at;
+	if (l->propose.pending_end == &p->next)
+		l->propose.pending_end = at;
+	if (l->propose.fresh == &p->next)
+		l->propose.fresh = at;
 	*at = p->next;
-	l->n_pending--;
+	l->propose.n_pending--;
 	mem_freep(&p->data);
 	mem_freep(&p);
 }
 
 /* They commit in the order of the nonces, so it is the first one nearly always. */
-void propose_committed(struct ledger *l, const struct command_id *id)
+void propose_forget(struct ledger *l, const struct command_id *id)
 {
 	if (id->node != l->conf.node)
 		return;
-	for (struct proposal **at = &l->pending; *at; at = &(*at)->next) {
+	for (struct proposal **at = &l->propose.pending; *at; at = &(*at)->next) {
 		if (command_id_equal(&(*at)->id, id)) {
 			forget(l, at);
 			return;
@@ -120,7 +120,7 @@ void propose_committed(struct ledger *l, const struct command_id *id)
 
 void ledger_forget(struct ledger *l, const struct command_id *id)
 {
-	propose_committed(l, id);
+	propose_forget(l, id);
 }
 
 static int refuse(const struct ledger *l, size_t len, struct err *ret_err)
@@ -128,15 +128,15 @@ static int refuse(const struct ledger *l, size_t len, struct err *ret_err)
 	if (len > ENTRY_DATA_MAX)
 		return err_set(ret_err, -EMSGSIZE, "command of %zu bytes: %d are the most", len,
 			       ENTRY_DATA_MAX);
-	if (id_is_none(&l->cluster))
+	if (id_is_none(&l->log.cluster))
 		return err_set(ret_err, -ENODEV,
 			       "this node has no ledger yet: run domus cluster init or join");
-	if (l->failed)
+	if (l->log.failed)
 		return err_set(ret_err, -EIO,
 			       "the ledger's disk has failed on this node: ask another one");
-	if (l->n_pending >= LEDGER_PENDING_MAX)
+	if (l->propose.n_pending >= LEDGER_PENDING_MAX)
 		return err_set(ret_err, -ENOBUFS,
-			       "%zu commands wait to be agreed on: try again later", l->n_pending);
+			       "%zu commands wait to be agreed on: try again later", l->propose.n_pending);
 	return 0;
 }
 
@@ -149,23 +149,26 @@ int propose_new(struct ledger *l, const void *data, size_t len, struct wall now,
 	if (rc < 0)
 		return rc;
 	p = mem_new(struct proposal);
-	p->id = (struct command_id){ .node = l->conf.node,
-				     .incarnation = l->conf.incarnation,
-				     .nonce = ++l->nonce };
+	p->id = self_take_id(l);
 	p->stamp_us = now.us > 0 ? now.us : 0;
 	p->data = mem_dup(data, len);
 	p->len = len;
-	*l->pending_end = p;
-	l->pending_end = &p->next;
-	l->n_pending++;
+	*l->propose.pending_end = p;
+	l->propose.pending_end = &p->next;
+	l->propose.n_pending++;
 	*ret_id = p->id;
 	return 0;
 }
 
+void propose_init(struct ledger *l)
+{
+	l->propose.pending_end = l->propose.fresh = &l->propose.pending;
+}
+
 void propose_free(struct ledger *l)
 {
-	while (l->pending)
-		forget(l, &l->pending);
+	while (l->propose.pending)
+		forget(l, &l->propose.pending);
 }
 
 /*
@@ -193,7 +196,7 @@ static bool acceptable(const struct ledger *l, const struct member *from,
 	return c->kind == ENTRY_COMMAND || voters_fit(l, from, c);
 }
 
-static void judge(struct ledger *l, struct step *s, const struct member *from, uint64_t term,
+static void judge(struct ledger *l, const struct member *from, uint64_t term,
 		  const struct msg_command *c)
 {
 	struct ledger_entry e = { .term = term,
@@ -204,9 +207,9 @@ static void judge(struct ledger *l, struct step *s, const struct member *from, u
 				  .len = c->len };
 
 	if (acceptable(l, from, c))
-		ledger_accept(l, s, entry_new(&e));
+		catchup_accept(l, entry_new(&e));
 	else if (from->node == l->conf.node)
-		propose_refused(l, &c->id);
+		propose_again(l, &c->id);
 }
 
 void propose_on_command(struct ledger *l, struct step *s, struct member *from,
@@ -215,9 +218,10 @@ void propose_on_command(struct ledger *l, struct step *s, struct member *from,
 	struct msg_command c = m->command;
 	struct wire more = c.more;
 
-	if (from->node == l->conf.node && c.kind == ENTRY_COMMAND && l->under_way > 0)
-		l->under_way--;
-	judge(l, s, from, m->term, &c);
+	(void)s;
+	if (from->node == l->conf.node && c.kind == ENTRY_COMMAND && l->propose.under_way > 0)
+		l->propose.under_way--;
+	judge(l, from, m->term, &c);
 	while (wire_left(&more) > 0 && ledger_command_in(&more, &c) == 0)
-		judge(l, s, from, m->term, &c);
+		judge(l, from, m->term, &c);
 }

@@ -270,3 +270,93 @@ size_t ledger_entry_size(const struct ledger_entry *e)
 {
 	return ENTRY_HEAD_SIZE + e->len;
 }
+
+const struct ledger_voter *voters_find(const struct ledger_voters *v, uint32_t node)
+{
+	for (size_t i = 0; i < v->n; i++) {
+		if (v->v[i].node == node)
+			return &v->v[i];
+	}
+	return NULL;
+}
+
+uint32_t voters_votes(const struct ledger_voters *v)
+{
+	uint32_t votes = 0;
+
+	for (size_t i = 0; i < v->n; i++)
+		votes += v->v[i].votes;
+	return votes;
+}
+
+uint32_t voters_needed(const struct ledger_voters *v)
+{
+	return voters_votes(v) / 2 + 1;
+}
+
+static uint32_t votes_of(const struct ledger_voters *v, uint32_t node)
+{
+	const struct ledger_voter *voter = voters_find(v, node);
+
+	return voter ? voter->votes : 0;
+}
+
+/* Voters of @a that are not the same in @b, store and votes included. */
+static size_t differing(const struct ledger_voters *a, const struct ledger_voters *b,
+			bool *ret_other_store)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < a->n; i++) {
+		const struct ledger_voter *in_b = voters_find(b, a->v[i].node);
+
+		if (in_b && !id_equal(&in_b->store, &a->v[i].store))
+			*ret_other_store = true;
+		if (!in_b || in_b->votes != a->v[i].votes)
+			n++;
+	}
+	return n;
+}
+
+static size_t only_in(const struct ledger_voters *a, const struct ledger_voters *b)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < a->n; i++)
+		n += voters_find(b, a->v[i].node) == NULL;
+	return n;
+}
+
+/*
+ * The votes that two majorities, one of each record, can draw on. If that is less than both
+ * need, they meet.
+ */
+static uint32_t votes_in_either(const struct ledger_voters *a, const struct ledger_voters *b)
+{
+	uint32_t votes = 0;
+
+	for (size_t i = 0; i < a->n; i++) {
+		uint32_t other = votes_of(b, a->v[i].node);
+
+		votes += a->v[i].votes > other ? a->v[i].votes : other;
+	}
+	for (size_t i = 0; i < b->n; i++)
+		votes += voters_find(a, b->v[i].node) ? 0 : b->v[i].votes;
+	return votes;
+}
+
+/*
+ * One voter comes, goes or has other votes; none has another store; and every majority of one
+ * record meets every one of the other. A pair changes in nothing else than in being one: its half
+ * may go on alone, so both have to know that it is none before others count (rule L9).
+ */
+bool voters_change_fits(const struct ledger_voters *before, const struct ledger_voters *after)
+{
+	bool other_store = false;
+	size_t n = differing(before, after, &other_store) + only_in(after, before);
+
+	if (before->pair || after->pair)
+		return n == 0 && !other_store && before->pair != after->pair;
+	return n == 1 && !other_store &&
+	       voters_needed(before) + voters_needed(after) > votes_in_either(before, after);
+}

@@ -8,7 +8,6 @@
 #include "ledger_priv.h"
 
 #include <errno.h>
-#include <inttypes.h>
 
 #define VERSION        1
 #define ENTRY_OVERHEAD 128 /* of an entry in memory, about */
@@ -67,7 +66,7 @@ static uint64_t snapshot_sum(uint64_t index, uint64_t term, const struct buf *by
 	return sum;
 }
 
-int snapshot_load(struct ledger *l, struct ledger_snapshot *s)
+int snapshot_load(struct ledger_snapshot *s, struct base *ret)
 {
 	struct base b = { .index = s->index, .term = s->term, .voted = s->voted };
 	int rc = 0;
@@ -78,16 +77,21 @@ int snapshot_load(struct ledger *l, struct ledger_snapshot *s)
 		rc = bytes_in(s->data, s->len, &b);
 	}
 	mem_freep(&s->data);
-	l->base = b;
-	l->voters = b.voters;
+	*ret = b;
 	return rc;
+}
+
+bool snapshot_read(const struct fetched *f, struct base *b)
+{
+	return snapshot_sum(f->index, f->term, &f->bytes) == f->sum &&
+	       bytes_in(f->bytes.data, f->bytes.len, b) == 0;
 }
 
 /* From the base on the log's length is counted anew. */
 static void count_from(struct ledger *l, uint64_t index)
 {
-	l->long_from = index;
-	l->long_bytes = 0;
+	l->snapshot.long_from = index;
+	l->snapshot.long_bytes = 0;
 }
 
 void snapshot_restore(struct ledger *l, struct step *s)
@@ -95,66 +99,66 @@ void snapshot_restore(struct ledger *l, struct step *s)
 	struct ledger_effect *e = vec_add(s->out);
 
 	e->kind = LEDGER_RESTORE;
-	e->index = l->base.index;
-	e->state = l->base.bytes.data + l->base.state_at;
-	e->state_len = l->base.bytes.len - l->base.state_at;
-	l->applied = l->base.index;
-	digest_restored(l);
-	count_from(l, l->base.index);
-	voters_committed(l, &l->base.voters);
+	e->index = l->log.base.index;
+	e->state = l->log.base.bytes.data + l->log.base.state_at;
+	e->state_len = l->log.base.bytes.len - l->log.base.state_at;
+	log_restart_at_base(l);
+	digest_reset(l);
+	count_from(l, l->log.base.index);
+	voters_note_committed(l, &l->log.base.voters);
 }
 
 /* ---- taking one ---- */
 
 void snapshot_count(struct ledger *l, const struct ledger_entry *applied)
 {
-	l->long_bytes += applied->len + ENTRY_OVERHEAD;
+	l->snapshot.long_bytes += applied->len + ENTRY_OVERHEAD;
 }
 
 /* Longer than the snapshot: else a large state would be written over and over. */
 static bool log_is_long(const struct ledger *l)
 {
-	unsigned int longer = l->serving_ticks > 0 ? SERVING_LONGER : 1;
-	uint64_t entries = l->applied - l->long_from;
+	unsigned int longer = l->snapshot.serving_ticks > 0 ? SERVING_LONGER : 1;
+	uint64_t entries = l->log.applied - l->snapshot.long_from;
 
 	if (l->conf.log_entries > 0)
 		return entries >= l->conf.log_entries * longer;
-	return l->long_bytes >= l->base.bytes.len &&
+	return l->snapshot.long_bytes >= l->log.base.bytes.len &&
 	       (entries >= LEDGER_LOG_ENTRIES * longer ||
-		l->long_bytes >= (size_t)LEDGER_LOG_BYTES * longer);
+		l->snapshot.long_bytes >= (size_t)LEDGER_LOG_BYTES * longer);
 }
 
-void snapshot_ask(struct ledger *l, struct step *s)
+static void snapshot_ask(struct ledger *l, struct step *s)
 {
-	if (l->snapshot_asked || l->applied <= l->base.index)
+	if (l->snapshot.asked || l->log.applied <= l->log.base.index)
 		return;
-	l->snapshot_asked = true;
+	l->snapshot.asked = true;
 	vec_add(s->out)->kind = LEDGER_SNAPSHOT;
 }
 
 /* Never of a state that is known not to be the others', or may be the wrong one: the log makes it right again. */
 void snapshot_review(struct ledger *l, struct step *s)
 {
-	if (!l->repair.needed && l->tie_at == 0 && log_is_long(l))
+	if (!l->repair.needed && l->digest.tie_at == 0 && log_is_long(l))
 		snapshot_ask(l, s);
 }
 
 void snapshot_hold(struct ledger *l)
 {
-	l->serving_ticks = SERVING_TICKS;
+	l->snapshot.serving_ticks = SERVING_TICKS;
 }
 
 void snapshot_tick(struct ledger *l)
 {
-	if (l->serving_ticks > 0)
-		l->serving_ticks--;
+	if (l->snapshot.serving_ticks > 0)
+		l->snapshot.serving_ticks--;
 }
 
 static size_t records_upto(const struct ledger *l, uint64_t index)
 {
 	size_t n = 0;
 
-	while (n < l->records.n && l->records.v[n] <= index)
+	while (n < l->log.records.n && l->log.records.v[n] <= index)
 		n++;
 	return n;
 }
@@ -165,34 +169,33 @@ static struct base base_at(const struct ledger *l, uint64_t index)
 	size_t n = records_upto(l, index);
 	struct base b = { .index = index,
 			  .term = log_term(l, index),
-			  .voted = voters_voted(l, index),
-			  .voters = l->base.voters };
+			  .voted = log_voted(l, index),
+			  .voters = l->log.base.voters };
 
 	if (n > 0) {
-		ledger_entry_voters(log_get(l, l->records.v[n - 1]), &b.voters);
+		ledger_entry_voters(log_get(l, l->log.records.v[n - 1]), &b.voters);
 	}
 	for (size_t i = 0; i < b.voters.n; i++)
-		b.admitted[i] = voters_admitted_by(l, n, b.voters.v[i].node,
+		b.admitted[i] = log_admitted_by(l, n, b.voters.v[i].node,
 						   &b.voters.v[i].store);
 	return b;
 }
 
-/*
- * In memory at once; the next write brings it to the disk, and deletes there what it stands for. If
- * we die before, the store has the log as it was. Entries that were never handed over need not
- * be: the snapshot holds them.
- */
-static void set_base(struct ledger *l, const struct base *b)
+void snapshot_set_base(struct ledger *l, struct base *b)
 {
-	buf_free(&l->base.bytes);
-	log_drop(l, b->index);
-	l->base = *b;
-	l->base.sum = snapshot_sum(b->index, b->term, &b->bytes);
-	l->base_unwritten = true;
-	log_take_voters(l);
-	if (l->handed < b->index)
-		l->handed = b->index;
+	b->sum = snapshot_sum(b->index, b->term, &b->bytes);
+	log_set_base(l, b);
 	count_from(l, b->index);
+}
+
+static void serve_repair(struct ledger *l, struct step *s)
+{
+	const struct member *to = ledger_member(l, l->snapshot.repair_for);
+	struct ledger_msg m = { .type = MSG_FETCH, .fetch = { .from = l->snapshot.repair_from } };
+
+	l->snapshot.repair_for = 0;
+	if (to && l->catchup.follow == FOLLOW_CAUGHT_UP && l->log.base.index >= m.fetch.from)
+		snapshot_serve(l, s, to, &m);
 }
 
 void ledger_snapshot(struct ledger *l, const void *state, size_t len, struct mono now,
@@ -201,10 +204,10 @@ void ledger_snapshot(struct ledger *l, const void *state, size_t len, struct mon
 	struct step s = { .now = now, .out = out };
 	struct base b;
 
-	l->snapshot_asked = false;
-	if (l->applied <= l->base.index || l->repair.needed)
+	l->snapshot.asked = false;
+	if (l->log.applied <= l->log.base.index || l->repair.needed)
 		return;
-	b = base_at(l, l->applied);
+	b = base_at(l, l->log.applied);
 	bytes_out(&b, NULL, 0, &b.bytes);
 	b.state_at = b.bytes.len;
 	if (len > SNAPSHOT_BYTES_MAX - b.state_at) {
@@ -213,12 +216,12 @@ void ledger_snapshot(struct ledger *l, const void *state, size_t len, struct mon
 			     "ledger grows until there are fewer guests",
 			     len);
 		buf_free(&b.bytes);
-		count_from(l, l->applied);
+		count_from(l, l->log.applied);
 		return;
 	}
 	buf_add(&b.bytes, state, len);
-	set_base(l, &b);
-	repair_serve(l, &s);
+	snapshot_set_base(l, &b);
+	serve_repair(l, &s);
 	log_write(l, &s, false);
 }
 
@@ -229,7 +232,7 @@ int snapshot_import(struct ledger *l, struct step *s, const struct ledger_origin
 			  .term = o->term,
 			  .voted = true,
 			  .admitted = { o->index },
-			  .voters = { .n = 1, .v = { { .node = l->conf.node, .votes = 1, .store = l->store } } } };
+			  .voters = { .n = 1, .v = { { .node = l->conf.node, .votes = 1, .store = l->log.store } } } };
 
 	if (o->index == 0 || o->index > LEDGER_ORIGIN_MAX || o->term == 0 ||
 	    o->term > LEDGER_ORIGIN_MAX)
@@ -242,153 +245,65 @@ int snapshot_import(struct ledger *l, struct step *s, const struct ledger_origin
 		return err_set(ret_err, -EFBIG, "its state has %zu bytes, too many for a snapshot", o->len);
 	}
 	buf_add(&b.bytes, o->state, o->len);
-	set_base(l, &b);
-	l->committed = b.index;
+	snapshot_set_base(l, &b);
 	snapshot_restore(l, s);
 	return 0;
 }
 
 /* ---- giving it to others ---- */
 
+size_t snapshot_part_room(const struct ledger *l)
+{
+	bool small = l->conf.part_bytes > 0 && l->conf.part_bytes < LEDGER_ENTRIES_ROOM;
+
+	return small ? l->conf.part_bytes : LEDGER_ENTRIES_ROOM;
+}
+
 static void say_part(struct ledger *l, struct step *s, const struct member *to, uint64_t from,
 		     size_t at, bool final)
 {
-	size_t left = l->base.bytes.len - at;
+	size_t left = l->log.base.bytes.len - at;
 	struct ledger_msg m = { .type = MSG_SNAPSHOT,
 				.snapshot = { .to = to->node,
 					      .from = from,
-					      .index = l->base.index,
-					      .term = l->base.term,
-					      .sum = l->base.sum,
-					      .total = (uint32_t)l->base.bytes.len,
+					      .index = l->log.base.index,
+					      .term = l->log.base.term,
+					      .sum = l->log.base.sum,
+					      .total = (uint32_t)l->log.base.bytes.len,
 					      .at = (uint32_t)at,
-					      .data = l->base.bytes.data + at } };
+					      .data = l->log.base.bytes.data + at } };
 
-	m.snapshot.len = left < catchup_room(l) ? left : catchup_room(l);
-	m.snapshot.final = final || left <= catchup_room(l);
+	m.snapshot.len = left < snapshot_part_room(l) ? left : snapshot_part_room(l);
+	m.snapshot.final = final || left <= snapshot_part_room(l);
 	ledger_say(l, s, LEDGER_CLASS_TRANSFER, &m);
 }
 
 void snapshot_serve(struct ledger *l, struct step *s, const struct member *to,
 		    const struct ledger_msg *fetch)
 {
-	size_t at = fetch->fetch.snapshot == l->base.index ? fetch->fetch.at : 0;
+	size_t at = fetch->fetch.snapshot == l->log.base.index ? fetch->fetch.at : 0;
 
-	for (unsigned int part = 1; part <= PARTS_MAX && at < l->base.bytes.len; part++) {
+	for (unsigned int part = 1; part <= PARTS_MAX && at < l->log.base.bytes.len; part++) {
 		say_part(l, s, to, fetch->fetch.from, at, part == PARTS_MAX);
-		at += catchup_room(l);
+		at += snapshot_part_room(l);
 	}
 }
 
-/* ---- taking it from others ---- */
-
-void fetched_drop(struct fetched *f)
+static bool may_serve(const struct ledger *l, const struct msg_fetch *f)
 {
-	buf_free(&f->bytes);
-	*f = (struct fetched){ 0 };
+	return f->from <= l->log.applied && !l->repair.needed;
 }
 
-/*
- * What this log has above it stays if it follows on it: that may be a majority's third copy. One
- * transaction: if we die before it is done, the store has the old log; nothing is acknowledged
- * before it is durable.
- */
-static void install(struct ledger *l, struct step *s, struct base *b)
+/* One that is new enough is there, or is made: then it goes to whoever asked last. */
+void snapshot_on_repair_fetch(struct ledger *l, struct step *s, struct member *from, const struct ledger_msg *m)
 {
-	const struct ledger_voter *mine = voters_find(&b->voters, l->conf.node);
-
-	b->voted = voters_voted(l, log_last(l)) || (mine && id_equal(&mine->store, &l->store));
-	if (log_term(l, b->index) != b->term)
-		log_cut(l, l->committed + 1);
-	if (id_is_none(&l->cluster))
-		l->cluster = ledger_member(l, l->term.source)->state.cluster;
-	set_base(l, b);
-	l->committed = b->index;
-	snapshot_restore(l, s);
-	catchup_goes_on(l, s, b->index);
-}
-
-/*
- * The same in place of a state that is not the others'. The log stays as it is, but for what the snapshot stands for; its rest is
- * applied anew. If we die before the transaction is done, the log is read again from the old base.
- */
-static void install_repair(struct ledger *l, struct step *s, struct base *b)
-{
-	const struct ledger_voter *mine = voters_find(&b->voters, l->conf.node);
-
-	b->voted = voters_voted(l, log_last(l)) || (mine && id_equal(&mine->store, &l->store));
-	repair_done(l, s);
-	set_base(l, b);
-	snapshot_restore(l, s);
-}
-
-static bool fits(const struct ledger *l, const struct base *b)
-{
-	return l->follow == FOLLOW_FETCHING ? b->index < l->term.next : repair_fits(l, b);
-}
-
-/* All parts are here. What is wrong is thrown away, and another server asked in a while. */
-static void complete(struct ledger *l, struct step *s, const struct member *from)
-{
-	struct fetched *f = &l->catchup.snapshot;
-	struct base b = { .index = f->index, .term = f->term };
-
-	if (fits(l, &b) && snapshot_sum(f->index, f->term, &f->bytes) == f->sum &&
-	    bytes_in(f->bytes.data, f->bytes.len, &b) == 0) {
-		b.bytes = f->bytes;
-		f->bytes = (struct buf){ 0 };
-		fetched_drop(f);
-		(l->follow == FOLLOW_FETCHING ? install : install_repair)(l, s, &b);
+	if (!may_serve(l, &m->fetch))
+		return;
+	if (l->log.base.index >= m->fetch.from) {
+		snapshot_serve(l, s, from, m);
 		return;
 	}
-	ledger_alarm(l, s, ALARM_SNAPSHOT, from->node,
-		     "the snapshot that node %u sent is damaged: it was not used", from->node);
-	fetched_drop(f);
-}
-
-static bool goes_on(const struct fetched *f, const struct msg_snapshot *p)
-{
-	return f->index == p->index && f->term == p->term && f->sum == p->sum &&
-	       f->total == p->total;
-}
-
-/*
- * Never below what is committed here: that would take back what was answered for. Late answers to
- * what was asked before are nothing to speak of.
- */
-static bool acceptable(struct ledger *l, struct step *s, const struct member *from,
-		       const struct msg_snapshot *p)
-{
-	if (p->to != l->conf.node || l->follow != FOLLOW_FETCHING ||
-	    from->node != l->catchup.server || p->from != l->catchup.want)
-		return false;
-	if (p->index <= l->committed)
-		ledger_alarm(l, s, ALARM_SNAPSHOT, from->node,
-			     "node %u sent a snapshot up to entry %" PRIu64 ", but %" PRIu64
-			     " are committed here: it was refused",
-			     from->node, p->index, l->committed);
-	return p->index >= l->catchup.want;
-}
-
-void snapshot_on_part(struct ledger *l, struct step *s, struct member *from,
-		      const struct ledger_msg *m)
-{
-	const struct msg_snapshot *p = &m->snapshot;
-	struct fetched *f = &l->catchup.snapshot;
-
-	if (!repair_wants(l, from, p) && !acceptable(l, s, from, p))
-		return;
-	l->catchup.quiet_ticks = l->repair.quiet_ticks = 0;
-	if (!goes_on(f, p)) {
-		fetched_drop(f);
-		*f = (struct fetched){
-			.index = p->index, .term = p->term, .sum = p->sum, .total = p->total
-		};
-	}
-	if (p->at == f->bytes.len)
-		buf_add(&f->bytes, p->data, p->len);
-	if (f->bytes.len == f->total)
-		complete(l, s, from);
-	else if (p->final)
-		(l->follow == FOLLOW_FETCHING ? catchup_ask : repair_ask)(l, s);
+	l->snapshot.repair_for = from->node;
+	l->snapshot.repair_from = m->fetch.from;
+	snapshot_ask(l, s);
 }

@@ -15,46 +15,19 @@ const char *ledger_role_text(enum ledger_role role)
 	return role >= 0 && role < LEDGER_ROLE_MAX ? role_names[role] : "?";
 }
 
-static bool strangers_here(const struct ledger *l)
-{
-	for (size_t i = 0; i < l->n_members; i++) {
-		if (l->members[i].foreign)
-			return true;
-	}
-	return false;
-}
-
-enum ledger_role status_role(const struct ledger *l)
-{
-	const struct ledger_voter *mine = voters_find(&l->voters, l->conf.node);
-	const struct member *me = ledger_member(l, l->conf.node);
-
-	if (l->failed)
-		return LEDGER_FAILED;
-	if (!l->term.open && strangers_here(l))
-		return LEDGER_FOREIGN;
-	if (id_is_none(&l->cluster))
-		return LEDGER_BLANK;
-	if (voters_left(l))
-		return LEDGER_LEFT;
-	if (l->barred || (me && me->regressed) || !mine || mine->votes == 0 || !id_equal(&mine->store, &l->store))
-		return LEDGER_LEARNER;
-	return LEDGER_VOTER;
-}
-
 static void say(struct ledger *l, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 static void say(struct ledger *l, const char *fmt, ...)
 {
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsnprintf(l->why, sizeof(l->why), fmt, ap);
+	vsnprintf(l->status.why, sizeof(l->status.why), fmt, ap);
 	va_end(ap);
 }
 
 static void say_waiting_for(struct ledger *l, const char *for_what, const struct member *m)
 {
-	const struct ledger_voter *voter = voters_find(&l->voters, m->node);
+	const struct ledger_voter *voter = voters_find(&l->log.voters, m->node);
 
 	if (voter && voter->name[0])
 		say(l, "waiting for %s%s", for_what, voter->name);
@@ -71,9 +44,9 @@ static void explain_round(struct ledger *l)
 		say_waiting_for(l, "the source, ", source);
 		return;
 	}
-	for (size_t i = 0; i < l->n_members; i++) {
-		if (!view_settled(l, &l->members[i])) {
-			say_waiting_for(l, "", &l->members[i]);
+	for (size_t i = 0; i < l->members.n; i++) {
+		if (!view_settled(l, &l->members.v[i])) {
+			say_waiting_for(l, "", &l->members.v[i]);
 			return;
 		}
 	}
@@ -83,7 +56,7 @@ static void explain_round(struct ledger *l)
 static bool explain_self(struct ledger *l)
 {
 	const struct member *me = ledger_member(l, l->conf.node);
-	enum ledger_role role = status_role(l);
+	enum ledger_role role = voters_role(l);
 
 	if (role == LEDGER_FAILED)
 		say(l, "the ledger's disk has failed on this node");
@@ -93,11 +66,11 @@ static bool explain_self(struct ledger *l)
 		say(l, "this node's agent does not speak the others' version of the messages");
 	else if (role == LEDGER_LEFT)
 		say(l, "this node has left the cluster: run domus cluster join to come back");
-	else if (l->barred)
+	else if (l->catchup.barred)
 		say(l, "this node's ledger contradicts the others'");
-	else if (role == LEDGER_BLANK && !l->joining)
+	else if (role == LEDGER_BLANK && !l->self.joining)
 		say(l, "blank store: run domus cluster init or join");
-	else if (!l->has_view)
+	else if (!l->view.known)
 		say(l, "no view of the cluster");
 	else
 		return false;
@@ -109,7 +82,7 @@ static bool explain_pair(struct ledger *l)
 {
 	const struct ledger_voter *other = pair_other(l);
 
-	if (!other || l->term.open || !l->quorate || ledger_member(l, other->node) || l->n_proven > 0)
+	if (!other || l->term.open || !l->input.quorate || ledger_member(l, other->node) || l->pair.n_proven > 0)
 		return false;
 	if (pair_steady(l))
 		say(l, "%s has to be proven off first", other->name);
@@ -124,64 +97,59 @@ void status_explain(struct ledger *l)
 {
 	uint32_t present;
 
-	l->why[0] = 0;
+	l->status.why[0] = 0;
 	if ((l->term.open && l->term.commit > 0) || explain_self(l))
 		return;
 	if (explain_pair(l))
 		return;
-	present = voters_present(l, &l->voters);
-	if (l->voters.n > 0 && present < voters_needed(&l->voters) && l->n_proven == 0)
-		say(l, "%u of %u votes needed, %u here", voters_needed(&l->voters),
-		    voters_votes(&l->voters), present);
+	present = voters_present(l, &l->log.voters);
+	if (l->log.voters.n > 0 && present < voters_needed(&l->log.voters) && l->pair.n_proven == 0)
+		say(l, "%u of %u votes needed, %u here", voters_needed(&l->log.voters),
+		    voters_votes(&l->log.voters), present);
 	else if (l->term.open)
 		say(l, "waiting for acknowledgements");
-	else if (!l->quorate)
+	else if (!l->input.quorate)
 		say(l, "not quorate");
-	else if (l->voters.n == 0)
-		say(l, l->joining && id_is_none(&l->cluster) ? "no cluster has let this node in yet: is one there? 'domus cluster init' begins one, on another node, or here after a restart of domus-agentd"
+	else if (l->log.voters.n == 0)
+		say(l, l->self.joining && id_is_none(&l->log.cluster) ? "no cluster has let this node in yet: is one there? 'domus cluster init' begins one, on another node, or here after a restart of domus-agentd"
 							     : "waiting for the cluster's term");
-	else if (!l->state_sent)
+	else if (!l->view.state_sent)
 		say(l, "waiting for this node's disk");
 	else
 		explain_round(l);
 }
 
-static bool is_open(const struct ledger *l)
-{
-	return l->term.open && l->term.commit > 0;
-}
-
 static bool is_caught_up(const struct ledger *l)
 {
-	return is_open(l) && l->follow == FOLLOW_CAUGHT_UP && l->applied >= l->term.commit;
+	return term_committed(l) && l->catchup.follow == FOLLOW_CAUGHT_UP && l->log.applied >= l->term.commit;
 }
 
 bool ledger_current(const struct ledger *l)
 {
-	return l->quorate && is_caught_up(l) && status_role(l) == LEDGER_VOTER && !l->repair.needed;
+	return l->input.quorate && is_caught_up(l) && voters_role(l) == LEDGER_VOTER && !l->repair.needed;
 }
 
 /* What LEDGER_CHANGED is about. */
 static struct ledger_status summary(const struct ledger *l)
 {
 	struct ledger_status st = {
-		.role = status_role(l),
-		.joining = l->joining,
-		.cluster = l->cluster,
-		.store = l->store,
-		.has_view = l->has_view,
-		.quorate = l->quorate,
-		.open = is_open(l),
-		.term = l->number > 0 ? l->number : l->promised,
-		.leader = is_open(l) ? l->term.leader : 0,
-		.version = l->version,
+		.role = voters_role(l),
+		.joining = l->self.joining,
+		.cluster = l->log.cluster,
+		.store = l->log.store,
+		.has_view = l->view.known,
+		.quorate = l->input.quorate,
+		.open = term_committed(l),
+		.term = l->view.number > 0 ? l->view.number : l->log.promised,
+		.leader = term_committed(l) ? l->term.leader : 0,
+		.version = l->version.spoken,
 		.differs = l->repair.needed,
 	};
 
 	st.caught_up = is_caught_up(l);
-	for (size_t i = 0; i < l->n_members && st.n_silent < LEDGER_VOTERS_MAX; i++) {
-		if (l->members[i].silent)
-			st.silent[st.n_silent++] = l->members[i].node;
+	for (size_t i = 0; i < l->members.n && st.n_silent < LEDGER_VOTERS_MAX; i++) {
+		if (l->members.v[i].silent)
+			st.silent[st.n_silent++] = l->members.v[i].node;
 	}
 	return st;
 }
@@ -200,25 +168,25 @@ void status_note_change(struct ledger *l, struct step *s)
 {
 	struct ledger_status now = summary(l);
 
-	if (same(&now, &l->told))
+	if (same(&now, &l->status.told))
 		return;
-	l->told = now;
+	l->status.told = now;
 	vec_add(s->out)->kind = LEDGER_CHANGED;
 }
 
 void ledger_status(const struct ledger *l, struct mono now, struct ledger_status *ret)
 {
 	*ret = summary(l);
-	ret->version_all = is_open(l) ? version_all(l) : 0;
+	ret->version_all = term_committed(l) ? version_all(l) : 0;
 	ret->version_by = version_kept_by(l);
-	ret->committed = l->committed;
+	ret->committed = l->log.committed;
 	ret->last = log_last(l);
-	ret->snapshot = l->base.index;
-	ret->applied = l->applied;
+	ret->snapshot = l->log.base.index;
+	ret->applied = l->log.applied;
 	ret->age_us = leader_age_us(l, now);
-	ret->bad_messages = l->bad_messages;
-	ret->waiting = l->n_pending;
-	ret->why_not_open = l->why;
+	ret->bad_messages = l->input.bad_messages;
+	ret->waiting = l->propose.n_pending;
+	ret->why_not_open = l->status.why;
 }
 
 static void voter_details(const struct ledger *l, const struct ledger_voter *v, size_t i,
@@ -236,16 +204,16 @@ static void voter_details(const struct ledger *l, const struct ledger_voter *v, 
 
 void ledger_details(const struct ledger *l, struct ledger_details *ret)
 {
-	*ret = (struct ledger_details){ .first = l->base.index + 1,
-					.entries = l->log.n,
-					.durable = l->durable,
-					.promised = l->promised,
-					.snapshot_term = l->base.term,
-					.snapshot_bytes = l->base.bytes.len };
-	for (size_t i = 0; i < l->log.n; i++)
-		ret->bytes += l->log.v[i]->len;
-	for (size_t i = 0; i < l->voters.n; i++)
-		voter_details(l, &l->voters.v[i], i, ret);
+	*ret = (struct ledger_details){ .first = l->log.base.index + 1,
+					.entries = l->log.entries.n,
+					.durable = l->log.durable,
+					.promised = l->log.promised,
+					.snapshot_term = l->log.base.term,
+					.snapshot_bytes = l->log.base.bytes.len };
+	for (size_t i = 0; i < l->log.entries.n; i++)
+		ret->bytes += l->log.entries.v[i]->len;
+	for (size_t i = 0; i < l->log.voters.n; i++)
+		voter_details(l, &l->log.voters.v[i], i, ret);
 }
 
 /* Whether what an alarm was about is still so. The other kinds are for good. */
@@ -263,7 +231,7 @@ static bool stands(const struct ledger *l, const struct alarmed *a)
 	case ALARM_DIFFERS:
 		return (m && m->differs) || (a->node == l->conf.node && l->repair.needed);
 	case ALARM_TIE:
-		return l->tie_at > 0;
+		return l->digest.tie_at > 0;
 	case ALARM_MENDED:
 		return false;
 	case ALARM_CLOCK:
@@ -275,19 +243,14 @@ static bool stands(const struct ledger *l, const struct alarmed *a)
 
 const char *ledger_alarm_standing(const struct ledger *l, size_t i)
 {
-	for (size_t k = 0; k < l->alarmed.n; k++) {
-		if (stands(l, &l->alarmed.v[k]) && i-- == 0)
-			return l->alarmed.v[k].text;
+	for (size_t k = 0; k < l->out.alarmed.n; k++) {
+		if (stands(l, &l->out.alarmed.v[k]) && i-- == 0)
+			return l->out.alarmed.v[k].text;
 	}
 	return NULL;
 }
 
 const struct ledger_voters *ledger_voters(const struct ledger *l)
 {
-	return &l->voters;
-}
-
-bool ledger_is_leader(const struct ledger *l)
-{
-	return is_open(l) && l->term.leader == l->conf.node && l->follow == FOLLOW_CAUGHT_UP && !l->repair.needed;
+	return &l->log.voters;
 }

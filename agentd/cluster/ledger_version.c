@@ -13,31 +13,19 @@
 
 #include <errno.h>
 
-static uint8_t newest_here(const struct ledger *l)
-{
-	return l->conf.version ? l->conf.version : LEDGER_VERSION;
-}
-
 struct msg_speaks version_speaks(const struct ledger *l)
 {
-	return (struct msg_speaks){ LEDGER_VERSION_OLDEST, newest_here(l), l->level };
+	return (struct msg_speaks){ LEDGER_VERSION_OLDEST, l->conf.version, l->version.level };
 }
 
 void version_round(struct ledger *l)
 {
-	l->version = LEDGER_VERSION_OLDEST;
-}
-
-bool version_may_say(const struct ledger *l, enum ledger_msg_type type)
-{
-	const struct member *me = ledger_member(l, l->conf.node);
-
-	return type == MSG_STATE || (l->version <= newest_here(l) && !(me && me->outdated));
+	l->version.spoken = LEDGER_VERSION_OLDEST;
 }
 
 bool version_counts(const struct ledger *l, const struct member *from, const struct ledger_msg *m)
 {
-	return m->version <= l->version && !from->outdated;
+	return m->version <= l->version.spoken && !from->outdated;
 }
 
 /* What the state of the cluster says, as far as anybody here has said it. */
@@ -45,8 +33,8 @@ static uint8_t highest_level(const struct ledger *l)
 {
 	uint8_t level = LEDGER_VERSION_OLDEST;
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (m->spoken && m->state.speaks.level > level)
 			level = m->state.speaks.level;
@@ -59,8 +47,7 @@ static void take_out(struct ledger *l, struct step *s, struct member *m, uint8_t
 	const struct msg_speaks *its = &m->state.speaks;
 	bool older = its->newest < wanted;
 
-	m->outdated = true;
-	m->spoken = false;
+	member_take_out(m);
 	ledger_alarm(l, s, ALARM_VERSION, m->node,
 		     "the agent of node %u speaks version %u of the messages at %s, but version %u is spoken here: it takes no "
 		     "part: update the older agents",
@@ -72,8 +59,8 @@ static bool lowest_newest(const struct ledger *l, uint8_t *ret)
 {
 	uint8_t lowest = UINT8_MAX;
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (m->outdated || m->foreign)
 			continue;
@@ -88,11 +75,11 @@ static bool lowest_newest(const struct ledger *l, uint8_t *ret)
 
 static void take_out_younger(struct ledger *l, struct step *s)
 {
-	for (size_t i = 0; i < l->n_members; i++) {
-		struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		struct member *m = &l->members.v[i];
 
-		if (m->spoken && m->state.speaks.oldest > l->version)
-			take_out(l, s, m, l->version);
+		if (m->spoken && m->state.speaks.oldest > l->version.spoken)
+			take_out(l, s, m, l->version.spoken);
 	}
 }
 
@@ -100,18 +87,18 @@ void version_review(struct ledger *l, struct step *s)
 {
 	uint8_t level = highest_level(l);
 
-	if (newest_here(l) == LEDGER_VERSION_OLDEST)
+	if (l->conf.version == LEDGER_VERSION_OLDEST)
 		return;
-	for (size_t i = 0; i < l->n_members; i++) {
-		struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		struct member *m = &l->members.v[i];
 
 		if (m->spoken && m->state.speaks.newest < level)
 			take_out(l, s, m, level);
 	}
-	if (lowest_newest(l, &l->version))
+	if (lowest_newest(l, &l->version.spoken))
 		take_out_younger(l, s);
 	else
-		l->version = level;
+		l->version.spoken = level;
 }
 
 /* Of a message that cannot be read; the rest of the members does without its sender. */
@@ -121,7 +108,7 @@ void version_strange(struct ledger *l, struct step *s, struct member *from, uint
 	ledger_alarm(l, s, ALARM_VERSION, from->node,
 		     "the agent of node %u speaks version %u of the messages, this one up to %u and down to %d: it is not "
 		     "understood: update the older of the two",
-		     from->node, version, newest_here(l), LEDGER_VERSION_OLDEST);
+		     from->node, version, l->conf.version, LEDGER_VERSION_OLDEST);
 }
 
 bool version_alarm_stands(const struct member *m)
@@ -147,10 +134,10 @@ uint8_t version_all(const struct ledger *l)
 
 uint32_t version_kept_by(const struct ledger *l)
 {
-	for (size_t i = 0; i < l->n_members && l->version < newest_here(l); i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n && l->version.spoken < l->conf.version; i++) {
+		const struct member *m = &l->members.v[i];
 
-		if (!m->outdated && !m->foreign && (!m->spoken || m->state.speaks.newest <= l->version))
+		if (!m->outdated && !m->foreign && (!m->spoken || m->state.speaks.newest <= l->version.spoken))
 			return m->node;
 	}
 	return 0;
@@ -158,11 +145,11 @@ uint32_t version_kept_by(const struct ledger *l)
 
 bool version_settled(const struct ledger *l)
 {
-	return l->level > LEDGER_VERSION_OLDEST;
+	return l->version.level > LEDGER_VERSION_OLDEST;
 }
 
 void ledger_set_level(struct ledger *l, uint8_t version)
 {
-	if (version > l->level)
-		l->level = version;
+	if (version > l->version.level)
+		l->version.level = version;
 }

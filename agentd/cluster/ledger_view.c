@@ -48,24 +48,12 @@ static uint64_t view_digest(const struct view *v)
 	return hash;
 }
 
-/* Two agents of one node may be listed for a moment (one is dead already): one member. */
-static void list_members(struct ledger *l)
-{
-	l->n_members = 0;
-	for (size_t i = 0; i < l->view.n_members; i++) {
-		uint32_t node = l->view.members[i].node;
-
-		if (l->n_members == 0 || l->members[l->n_members - 1].node != node)
-			l->members[l->n_members++] = (struct member){ .node = node };
-	}
-}
-
 static void note_end(struct ledger *l, const struct step *s)
 {
 	if (l->term.commit == 0)
 		return;
-	l->was_open = true;
-	l->open_until = s->now;
+	l->view.was_open = true;
+	l->view.open_until = s->now;
 }
 
 /*
@@ -74,9 +62,9 @@ static void note_end(struct ledger *l, const struct step *s)
  */
 static uint32_t closed_s(const struct ledger *l, const struct step *s)
 {
-	int64_t closed = mono_diff_us(s->now, l->open_until) / US_PER_S;
+	int64_t closed = mono_diff_us(s->now, l->view.open_until) / US_PER_S;
 
-	return l->was_open && closed < LEDGER_CLOSED_MAX ? (uint32_t)closed : LEDGER_CLOSED_MAX;
+	return l->view.was_open && closed < LEDGER_CLOSED_MAX ? (uint32_t)closed : LEDGER_CLOSED_MAX;
 }
 
 /*
@@ -89,26 +77,18 @@ void view_round(struct ledger *l, struct step *s, uint64_t round)
 {
 	note_end(l, s);
 	log_end_term(l);
-	for (size_t i = 0; i < l->n_members; i++) {
-		struct member *m = &l->members[i];
-
-		*m = (struct member){ .node = m->node,
-				      .relisted = m->relisted,
-				      .foreign = m->foreign,
-				      .outdated = m->outdated,
-				      .strange = m->strange };
-	}
+	member_round(l);
 	if (!l->term.open)
-		l->futile++;
-	else if (l->reopened < REOPENED_MAX)
-		l->reopened++;
-	memcpy(l->said, l->seen, sizeof(l->said));
-	l->n_said = l->n_seen;
-	l->round = round;
-	l->round_since = s->now;
-	l->number = 0;
-	l->state_sent = l->open_sent = l->promising = l->promise_sent = l->openable = false;
-	l->term = (struct term){ 0 };
+		l->view.futile++;
+	else if (l->view.reopened < REOPENED_MAX)
+		l->view.reopened++;
+	memcpy(l->view.said, l->voters.seen, sizeof(l->view.said));
+	l->view.n_said = l->voters.n_seen;
+	l->view.round = round;
+	l->view.round_since = s->now;
+	l->view.number = 0;
+	l->view.state_sent = l->view.open_sent = l->view.promising = l->view.promise_sent = l->view.openable = false;
+	term_close(l);
 	pair_round(l);
 	version_round(l);
 	repair_round(l);
@@ -120,25 +100,20 @@ void view_change(struct ledger *l, struct step *s, const struct view *view, bool
 {
 	note_end(l, s);
 	log_forget_unsure(l, lost);
-	l->term = (struct term){ 0 };
-	l->has_view = view != NULL;
-	l->view = view ? *view : (struct view){ 0 };
-	l->digest = view ? view_digest(view) : 0;
-	l->relists = 0;
+	term_close(l);
+	l->view.known = view != NULL;
+	l->view.current = view ? *view : (struct view){ 0 };
+	l->view.digest = view ? view_digest(view) : 0;
+	l->view.relists = 0;
 	pair_view(l);
-	list_members(l);
+	member_list(l);
 	view_round(l, s, 0);
-	l->futile = l->reopened = 0;
-}
-
-bool view_trusted(const struct member *m)
-{
-	return m->spoken && !m->regressed && !m->state.barred && m->state.last_index > 0;
+	l->view.futile = l->view.reopened = 0;
 }
 
 static bool trusted_promiser(const struct member *m)
 {
-	return m->promised && view_trusted(m);
+	return m->promised && member_trusted(m);
 }
 
 static bool more_advanced(const struct msg_state *a, const struct msg_state *b)
@@ -161,8 +136,8 @@ static struct member *most_advanced(const struct ledger *l, bool (*among)(const 
 {
 	const struct member *best = NULL;
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (among(m) && (!best || more_advanced(&m->state, &best->state) ||
 				 (worth(m) > worth(best) &&
@@ -200,23 +175,23 @@ static uint64_t promise_limit(const struct member *best)
  * The term is the same for all: it is fixed by the STATE that makes the majority. It is above the
  * promises of those without a vote too, so that they can follow and ask for one.
  */
-void view_fix_number(struct ledger *l)
+static void view_fix_number(struct ledger *l)
 {
-	const struct member *best = most_advanced(l, view_trusted);
+	const struct member *best = most_advanced(l, member_trusted);
 	uint64_t highest = 0;
 
-	if (l->number > 0 || !best)
+	if (l->view.number > 0 || !best)
 		return;
-	if (!pair_suffices(l, &best->state.voters, view_trusted))
+	if (!pair_suffices(l, &best->state.voters, member_trusted))
 		return;
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (m->spoken && m->state.promised > highest &&
 		    m->state.promised <= promise_limit(best))
 			highest = m->state.promised;
 	}
-	l->number = highest + 1;
+	l->view.number = highest + 1;
 }
 
 /*
@@ -227,10 +202,10 @@ void view_fix_number(struct ledger *l)
  */
 static bool may_promise(const struct ledger *l, const struct member *m)
 {
-	const struct member *best = most_advanced(l, view_trusted);
+	const struct member *best = most_advanced(l, member_trusted);
 
-	return best && view_trusted(m) && (m == best || voters_match(&best->state.voters, m)) &&
-	       m->state.promised < l->number;
+	return best && member_trusted(m) && (m == best || voters_match(&best->state.voters, m)) &&
+	       m->state.promised < l->view.number;
 }
 
 bool view_settled(const struct ledger *l, const struct member *m)
@@ -240,8 +215,8 @@ bool view_settled(const struct ledger *l, const struct member *m)
 
 static bool all_settled(const struct ledger *l)
 {
-	for (size_t i = 0; i < l->n_members; i++) {
-		if (!view_settled(l, &l->members[i]))
+	for (size_t i = 0; i < l->members.n; i++) {
+		if (!view_settled(l, &l->members.v[i]))
 			return false;
 	}
 	return true;
@@ -255,25 +230,25 @@ static void say_state(struct ledger *l, struct step *s)
 				.state = {
 					.speaks = version_speaks(l),
 					.incarnation = l->conf.incarnation,
-					.store = l->store,
-					.cluster = l->cluster,
-					.promised = l->promised,
+					.store = l->log.store,
+					.cluster = l->log.cluster,
+					.promised = l->log.promised,
 					.last_term = log_term(l, last),
 					.last_index = last,
-					.committed = l->committed_durable,
+					.committed = l->log.committed_durable,
 					.stamp_us = ledger_wall_us(l, s->now),
-					.admitted = voters_admitted(l, l->conf.node, &l->store),
-					.barred = l->barred,
+					.admitted = log_admitted(l, l->conf.node, &l->log.store),
+					.barred = l->catchup.barred,
 					.steady = pair_steady(l),
 					.doubtful = log_doubtful(l),
 					.closed_s = closed_s(l, s),
-					.voters = l->voters,
-					.n_seen = l->n_said,
+					.voters = l->log.voters,
+					.n_seen = l->view.n_said,
 				} };
 
-	memcpy(m.state.seen, l->said, l->n_said * sizeof(*l->said));
+	memcpy(m.state.seen, l->view.said, l->view.n_said * sizeof(*l->view.said));
 	ledger_say(l, s, LEDGER_CLASS_ACK, &m);
-	l->state_sent = true;
+	l->view.state_sent = true;
 }
 
 /* The promise is said when it is durable: after a crash we must still know it. */
@@ -282,29 +257,29 @@ static void promise(struct ledger *l, struct step *s)
 	const struct member *me = ledger_member(l, l->conf.node);
 	struct ledger_msg m = { .type = MSG_PROMISE };
 
-	if (!l->promising && !l->term.open && l->number > l->want_promised && l->quorate && me &&
+	if (!l->view.promising && !l->term.open && l->view.number > l->log.want_promised && l->input.quorate && me &&
 	    !voters_left(l) && may_promise(l, me)) {
-		l->want_promised = l->number;
-		l->promising = true;
+		log_promise(l, l->view.number);
+		l->view.promising = true;
 	}
-	if (l->promising && !l->promise_sent && l->promised == l->number) {
+	if (l->view.promising && !l->view.promise_sent && l->log.promised == l->view.number) {
 		ledger_say(l, s, LEDGER_CLASS_ACK, &m);
-		l->promise_sent = true;
+		l->view.promise_sent = true;
 	}
 }
 
 static void list_present(const struct ledger *l, struct ledger_open *o)
 {
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		o->members[i].node = m->node;
 		if (m->spoken)
 			o->members[i].incarnation = m->state.incarnation;
 	}
-	o->n_members = l->n_members;
-	memcpy(o->nodes, l->view.nodes, l->view.n_nodes * sizeof(*o->nodes));
-	o->n_nodes = l->view.n_nodes;
+	o->n_members = l->members.n;
+	memcpy(o->nodes, l->view.current.nodes, l->view.current.n_nodes * sizeof(*o->nodes));
+	o->n_nodes = l->view.current.n_nodes;
 }
 
 /* Whoever was in an open term last knows best; it goes into the log, so it waits for the level. */
@@ -312,8 +287,8 @@ static uint32_t all_closed_s(const struct ledger *l)
 {
 	uint32_t least = LEDGER_CLOSED_MAX;
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (m->spoken && m->state.closed_s < least)
 			least = m->state.closed_s;
@@ -339,13 +314,13 @@ static void say_open(struct ledger *l, struct step *s, const struct member *sour
 		.len = payload.len,
 	};
 	ledger_say(l, s, LEDGER_CLASS_ACK, &m);
-	l->open_sent = true;
+	l->view.open_sent = true;
 }
 
 static bool all_spoken(const struct ledger *l)
 {
-	for (size_t i = 0; i < l->n_members; i++) {
-		if (!l->members[i].spoken && !l->members[i].foreign && !l->members[i].outdated)
+	for (size_t i = 0; i < l->members.n; i++) {
+		if (!l->members.v[i].spoken && !l->members.v[i].foreign && !l->members.v[i].outdated)
 			return false;
 	}
 	return true;
@@ -357,7 +332,7 @@ static bool all_spoken(const struct ledger *l)
  */
 static int64_t retry_wait_us(const struct ledger *l)
 {
-	unsigned int doubled = l->futile + 2 * l->reopened;
+	unsigned int doubled = l->view.futile + 2 * l->view.reopened;
 
 	return l->conf.retry_us << (doubled < RETRY_DOUBLED_MAX ? doubled : RETRY_DOUBLED_MAX);
 }
@@ -365,8 +340,8 @@ static int64_t retry_wait_us(const struct ledger *l)
 /* A member that has spoken too late for a round of this view has not yet in this one. */
 static bool late_missing(const struct ledger *l)
 {
-	for (size_t i = 0; i < l->n_members; i++) {
-		if (l->members[i].relisted && !l->members[i].spoken)
+	for (size_t i = 0; i < l->members.n; i++) {
+		if (l->members.v[i].relisted && !l->members.v[i].spoken)
 			return true;
 	}
 	return false;
@@ -381,7 +356,7 @@ static bool late_missing(const struct ledger *l)
  */
 static int64_t patience_us(const struct ledger *l)
 {
-	if (l->relists == 0 || all_spoken(l))
+	if (l->view.relists == 0 || all_spoken(l))
 		return l->conf.open_wait_us;
 	return late_missing(l) ? retry_wait_us(l) / 2 : l->conf.retry_us / 2;
 }
@@ -392,21 +367,21 @@ static void open_if_source(struct ledger *l, struct step *s)
 
 	if (!source)
 		return;
-	if (!l->openable)
-		l->openable_since = s->now;
-	l->openable = true;
-	if (source->node != l->conf.node || l->open_sent || l->failed)
+	if (!l->view.openable)
+		l->view.openable_since = s->now;
+	l->view.openable = true;
+	if (source->node != l->conf.node || l->view.open_sent || l->log.failed)
 		return;
-	if (all_settled(l) || mono_diff_us(s->now, l->openable_since) >= patience_us(l))
+	if (all_settled(l) || mono_diff_us(s->now, l->view.openable_since) >= patience_us(l))
 		say_open(l, s, source);
 }
 
 /* Does whatever the round is ready for. */
 void view_progress(struct ledger *l, struct step *s)
 {
-	if (!l->has_view || l->failed)
+	if (!l->view.known || l->log.failed)
 		return;
-	if (!l->state_sent && log_at_rest(l))
+	if (!l->view.state_sent && log_at_rest(l))
 		say_state(l, s);
 	pair_say(l, s);
 	promise(l, s);
@@ -424,10 +399,10 @@ static bool listed(const struct ledger_open *o, const struct member *m)
 
 static void open_anew(struct ledger *l, struct step *s)
 {
-	if (l->term.source != l->conf.node || l->failed)
+	if (l->term.source != l->conf.node || l->log.failed)
 		return;
-	l->relists++;
-	view_round(l, s, l->round + 1);
+	l->view.relists++;
+	view_round(l, s, l->view.round + 1);
 }
 
 /*
@@ -438,8 +413,8 @@ static void relist(struct ledger *l, struct step *s)
 {
 	bool late = false;
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		struct member *m = &l->members.v[i];
 
 		if (m->spoken && !m->relisted && !listed(&l->term.listed, m))
 			m->relisted = late = true;
@@ -454,7 +429,7 @@ static void relist(struct ledger *l, struct step *s)
  */
 static bool overdue(const struct ledger *l, const struct member *m, int64_t waited_us)
 {
-	int64_t wait_us = l->relists > 1 ? RELIST_AGAIN_US : RELIST_US;
+	int64_t wait_us = l->view.relists > 1 ? RELIST_AGAIN_US : RELIST_US;
 	bool at_rest = m->acked + 1 == l->term.next;
 
 	return m->spoken && !listed(&l->term.listed, m) && m->acked >= l->term.open_index &&
@@ -469,8 +444,8 @@ static void relist_again(struct ledger *l, struct step *s)
 {
 	if (!l->term.open || l->term.commit == 0)
 		return;
-	for (size_t i = 0; i < l->n_members; i++) {
-		if (overdue(l, &l->members[i], mono_diff_us(s->now, l->round_since))) {
+	for (size_t i = 0; i < l->members.n; i++) {
+		if (overdue(l, &l->members.v[i], mono_diff_us(s->now, l->view.round_since))) {
 			open_anew(l, s);
 			return;
 		}
@@ -480,10 +455,10 @@ static void relist_again(struct ledger *l, struct step *s)
 /* The cluster that this member goes by: its own, or the first that it hears of in the round. */
 static const struct id *cluster_here(const struct ledger *l)
 {
-	if (!id_is_none(&l->cluster))
-		return &l->cluster;
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	if (!id_is_none(&l->log.cluster))
+		return &l->log.cluster;
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (m->spoken && !id_is_none(&m->state.cluster))
 			return &m->state.cluster;
@@ -509,14 +484,13 @@ void view_on_state(struct ledger *l, struct step *s, struct member *from,
 			     from->node);
 		return;
 	}
-	if (m->round > l->round)
+	if (m->round > l->view.round)
 		view_round(l, s, m->round);
-	if (m->round < l->round || from->spoken)
+	if (m->round < l->view.round || from->spoken)
 		return;
-	from->spoken = true;
 	from->foreign = false;
-	from->state = m->state;
-	from->stamp_us = m->state.stamp_us;
+	member_note_state(from, &m->state);
+	leader_note_clock(from, m->state.stamp_us);
 	version_review(l, s);
 	voters_judge(l, s);
 	view_fix_number(l);
@@ -527,11 +501,21 @@ void view_on_state(struct ledger *l, struct step *s, struct member *from,
 	relist(l, s);
 }
 
+void view_on_proof(struct ledger *l, struct step *s, struct member *from,
+		   const struct ledger_msg *m)
+{
+	(void)s;
+	if (l->term.open)
+		return;
+	pair_note_proof(l, from, m);
+	view_fix_number(l);
+}
+
 void view_on_promise(struct ledger *l, struct step *s, struct member *from,
 		     const struct ledger_msg *m)
 {
 	(void)s;
-	if (l->number == 0 || m->term != l->number || from->state.promised >= m->term)
+	if (l->view.number == 0 || m->term != l->view.number || from->state.promised >= m->term)
 		return;
 	from->promised = true;
 	voters_remember(l, from, m->term, 0);
@@ -543,8 +527,8 @@ void view_on_promise(struct ledger *l, struct step *s, struct member *from,
  */
 static void check_nothing_lost(struct ledger *l, struct step *s, uint64_t base)
 {
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (m->spoken && m->state.committed > base)
 			ledger_alarm(l, s, ALARM_LOST, m->node,
@@ -559,26 +543,16 @@ static void open_term(struct ledger *l, struct step *s, const struct member *sou
 		      const struct msg_open *o)
 {
 	struct ledger_entry e = {
-		.term = l->number, .kind = ENTRY_OPEN, .data = (void *)o->data, .len = o->len
+		.term = l->view.number, .kind = ENTRY_OPEN, .data = (void *)o->data, .len = o->len
 	};
 
-	l->term = (struct term){ .open = true,
-				 .source = source->node,
-				 .open_index = o->base_index + 1,
-				 .next = o->base_index + 1,
-				 .record = source->state.voters };
-	ledger_open_in(o->data, o->len, &l->term.listed);
-	if (l->term.listed.n_proven > 0) {
-		l->term.record = l->term.listed.voters;
-		l->term.record_index = l->term.open_index;
-	}
-	l->last_acked = 0;
-	l->ended = (struct ended){ 0 };
+	term_open(l, source, o);
+	log_begin_term(l);
 	e.stamp_us = leader_clamp(l, o->stamp_us);
 	check_nothing_lost(l, s, o->base_index);
 	propose_new_term(l);
 	catchup_start(l, s);
-	ledger_accept(l, s, entry_new(&e));
+	catchup_accept(l, entry_new(&e));
 	relist(l, s);
 }
 
@@ -599,7 +573,7 @@ static bool lists_the_proven(const struct ledger *l, const struct member *source
  */
 void view_on_open(struct ledger *l, struct step *s, struct member *from, const struct ledger_msg *m)
 {
-	if (l->term.open || l->number == 0 || m->term != l->number || view_source(l) != from)
+	if (l->term.open || l->view.number == 0 || m->term != l->view.number || view_source(l) != from)
 		return;
 	if (m->open.base_term != from->state.last_term ||
 	    m->open.base_index != from->state.last_index || !lists_the_proven(l, from, &m->open))
@@ -614,42 +588,42 @@ void view_on_open(struct ledger *l, struct step *s, struct member *from, const s
 static bool stuck(const struct ledger *l)
 {
 	const struct member *me = ledger_member(l, l->conf.node);
-	bool voter = status_role(l) == LEDGER_VOTER;
+	bool voter = voters_role(l) == LEDGER_VOTER;
 
 	if (me && me->outdated)
 		return false;
 	if (l->term.open)
-		return l->follow == FOLLOW_NOT && (voter || l->joining);
-	return voter && (voters_present(l, &l->voters) >= voters_needed(&l->voters) ||
-			 pair_suffices(l, &l->voters, view_trusted));
+		return l->catchup.follow == FOLLOW_NOT && (voter || l->self.joining);
+	return voter && (voters_present(l, &l->log.voters) >= voters_needed(&l->log.voters) ||
+			 pair_suffices(l, &l->log.voters, member_trusted));
 }
 
 /* No round helps: the term stays below what this store has promised. */
-static bool out_of_range(struct ledger *l, struct step *s)
+static bool alarm_if_out_of_range(struct ledger *l, struct step *s)
 {
-	const struct member *best = most_advanced(l, view_trusted);
+	const struct member *best = most_advanced(l, member_trusted);
 
-	if (!best || l->promised <= promise_limit(best))
+	if (!best || l->log.promised <= promise_limit(best))
 		return false;
 	ledger_alarm(l, s, ALARM_PROMISE, l->conf.node,
 		     "the store of this node has promised term %" PRIu64 ", which cannot be: it "
 		     "takes no part; move its state folder away, restart the agent and join again",
-		     l->promised);
+		     l->log.promised);
 	return true;
 }
 
 /* Another round. All members that give up together name the same next one. */
 static void retry(struct ledger *l, struct step *s)
 {
-	if (!l->state_sent || !l->quorate || l->barred || l->failed || !stuck(l) ||
-	    mono_diff_us(s->now, l->round_since) < retry_wait_us(l) || out_of_range(l, s))
+	if (!l->view.state_sent || !l->input.quorate || l->catchup.barred || l->log.failed || !stuck(l) ||
+	    mono_diff_us(s->now, l->view.round_since) < retry_wait_us(l) || alarm_if_out_of_range(l, s))
 		return;
-	view_round(l, s, l->round + 1);
+	view_round(l, s, l->view.round + 1);
 }
 
 void view_tick(struct ledger *l, struct step *s)
 {
-	if (!l->has_view)
+	if (!l->view.known)
 		return;
 	retry(l, s);
 	relist_again(l, s);

@@ -36,7 +36,7 @@ static bool sum_up(const struct state *s, struct id *ret)
 	return well;
 }
 
-void compare_applied(struct engine *e, const struct ledger_entry *entry)
+void compare_on_applied(struct engine *e, const struct ledger_entry *entry)
 {
 	struct ledger_digest d = { .index = entry->index };
 

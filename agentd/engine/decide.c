@@ -122,7 +122,7 @@ void decide_turn(struct engine *e)
 	ha_out_free(&out);
 }
 
-void decide_restored(struct engine *e)
+void decide_on_restored(struct engine *e)
 {
 	struct err err;
 	uint64_t index;
@@ -132,7 +132,7 @@ void decide_restored(struct engine *e)
 			vec_remove(&e->deciding, i);
 }
 
-void decide_applied(struct engine *e, const struct command_id *id, const struct err *err)
+void decide_on_applied(struct engine *e, const struct command_id *id, const struct err *err)
 {
 	for (size_t i = 0; i < e->deciding.n; i++) {
 		if (!command_id_equal(&e->deciding.v[i], id))

@@ -96,7 +96,7 @@ static void flush(void *ctx)
 
 /* ---- applying ---- */
 
-static void applied(struct engine *e, const struct ledger_entry *entry)
+static void apply_entry(struct engine *e, const struct ledger_entry *entry)
 {
 	struct state_result r = state_apply(e->state, entry);
 
@@ -108,8 +108,8 @@ static void applied(struct engine *e, const struct ledger_entry *entry)
 	e->look = true;
 	if (r.err.code)
 		engine_log(e, 7, "command at %llu refused: %s", (unsigned long long)entry->index, r.err.text);
-	request_applied(e, entry, &r.err);
-	decide_applied(e, &entry->id, &r.err);
+	request_on_applied(e, entry, &r.err);
+	decide_on_applied(e, &entry->id, &r.err);
 	if (command_id_equal(&entry->id, &e->facts))
 		e->facts.node = 0;
 }
@@ -134,7 +134,7 @@ static void log_events(struct engine *e)
 
 /* ---- the ledger's effects ---- */
 
-static void written(void *ctx, const struct err *err)
+static void on_written(void *ctx, const struct err *err)
 {
 	struct engine *e = ctx;
 	ledger_effects out = { 0 };
@@ -163,15 +163,15 @@ static void effect_send(struct engine *e, struct ledger_effect *f)
 static void effect_write(struct engine *e, struct ledger_effect *f)
 {
 	e->write_began = env_now(&e->parts.env);
-	e->parts.store.ops->write(e->parts.store.store, &f->write, written, e);
+	e->parts.store.ops->write(e->parts.store.store, &f->write, on_written, e);
 }
 
 static void effect_apply(struct engine *e, struct ledger_effect *f)
 {
 	if (e->news.applied)
 		e->news.applied(e->news_ctx, f->entry);
-	applied(e, f->entry);
-	compare_applied(e, f->entry);
+	apply_entry(e, f->entry);
+	compare_on_applied(e, f->entry);
 }
 
 /* Not at once: the ledger must not be called while its entries are being applied. */
@@ -191,13 +191,13 @@ static void refuse(struct engine *e, const struct err *err)
 }
 
 /* What was under way may be in it. (In an earlier state than the one before nothing is: what it lacks is applied again.) */
-static void restored_later(struct engine *e)
+static void catch_up_waiters(struct engine *e)
 {
 	struct err err;
 	uint64_t index;
 
-	request_restored(e);
-	decide_restored(e);
+	request_on_restored(e);
+	decide_on_restored(e);
 	if (e->facts.node && state_outcome(e->state, &e->facts, &err, &index))
 		e->facts.node = 0;
 }
@@ -224,7 +224,7 @@ static void effect_restore(struct engine *e, struct ledger_effect *f)
 	e->digest[0] = '\0';
 	e->look = e->sync = true;
 	if (leaps)
-		restored_later(e);
+		catch_up_waiters(e);
 }
 
 static void effect_changed(struct engine *e, struct ledger_effect *f)
@@ -468,7 +468,7 @@ static void follow_gate(struct engine *e)
 	engine_run(e, &out);
 }
 
-static void loaded(void *ctx, struct ledger_image *image, const struct err *err)
+static void on_loaded(void *ctx, struct ledger_image *image, const struct err *err)
 {
 	struct engine *e = ctx;
 
@@ -487,7 +487,7 @@ static void loaded(void *ctx, struct ledger_image *image, const struct err *err)
 
 /* ---- upcalls of the order ---- */
 
-static void membership_changed(struct engine *e, enum membership_change change)
+static void follow_membership(struct engine *e, enum membership_change change)
 {
 	if (change == MEMBERSHIP_NONE)
 		return;
@@ -505,21 +505,21 @@ static void on_group(void *ctx, const struct order_member *members, size_t n, bo
 	struct engine *e = ctx;
 
 	e->away[0] = '\0';
-	membership_changed(e, membership_group(e->membership, members, n, ring_follows));
+	follow_membership(e, membership_group(e->membership, members, n, ring_follows));
 }
 
 static void on_ring(void *ctx, const struct order_ring *ring, const uint32_t *nodes, size_t n)
 {
 	struct engine *e = ctx;
 
-	membership_changed(e, membership_ring(e->membership, ring, nodes, n));
+	follow_membership(e, membership_ring(e->membership, ring, nodes, n));
 }
 
 static void on_quorum(void *ctx, const struct order_ring *ring, bool quorate)
 {
 	struct engine *e = ctx;
 
-	membership_changed(e, membership_quorum(e->membership, ring, quorate));
+	follow_membership(e, membership_quorum(e->membership, ring, quorate));
 }
 
 static void on_message(void *ctx, struct order_member from, const void *data, size_t len)
@@ -531,7 +531,7 @@ static void on_message(void *ctx, struct order_member from, const void *data, si
 		return;
 	ledger_message(e->ledger, from.node, data, len, env_now(&e->parts.env), &out);
 	engine_run(e, &out);
-	request_answered(e);
+	request_tell_answered(e);
 }
 
 static void on_lost(void *ctx, const char *why)
@@ -546,7 +546,7 @@ static void on_lost(void *ctx, const char *why)
 		ledger_order_lost(e->ledger, env_now(&e->parts.env), &out);
 		engine_run(e, &out);
 	}
-	membership_changed(e, membership_lost(e->membership));
+	follow_membership(e, membership_lost(e->membership));
 }
 
 const struct order_events engine_order_events = {
@@ -676,7 +676,7 @@ void engine_start(struct engine *e, const struct engine_parts *parts, const stru
 	e->news = *news;
 	e->news_ctx = ctx;
 	e->exec = exec_new(&exec);
-	e->parts.store.ops->load(e->parts.store.store, loaded, e);
+	e->parts.store.ops->load(e->parts.store.store, on_loaded, e);
 	exec_adopt(e->exec);
 	tick(e);
 }

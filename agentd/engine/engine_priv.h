@@ -96,7 +96,7 @@ struct command_id engine_propose(struct engine *e, const struct command *c, stru
 void engine_log(struct engine *e, int priority, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
 
 /* compare.c: whether the replicas are equal (rule L13) */
-void compare_applied(struct engine *e, const struct ledger_entry *entry);
+void compare_on_applied(struct engine *e, const struct ledger_entry *entry);
 void compare_hand_over(struct engine *e);	/* when all effects are carried out */
 void compare_turn(struct engine *e, bool current);
 
@@ -104,17 +104,17 @@ void compare_turn(struct engine *e, bool current);
 void decide_turn(struct engine *e);
 void decide_tick(struct engine *e);		/* tells the ledger who is to go, and the model who is silent */
 void decide_forget(struct engine *e);		/* before the model is replaced or freed */
-void decide_restored(struct engine *e);		/* the state is another: what of ours is in it? */
-void decide_applied(struct engine *e, const struct command_id *id, const struct err *err);
+void decide_on_restored(struct engine *e);		/* the state is another: what of ours is in it? */
+void decide_on_applied(struct engine *e, const struct command_id *id, const struct err *err);
 
 /* half.c: rule L9 */
 void half_turn(struct engine *e);
 void half_stop(struct engine *e);
 
 /* request.c: those who wait */
-void request_applied(struct engine *e, const struct ledger_entry *entry, const struct err *err);
-void request_restored(struct engine *e);
+void request_on_applied(struct engine *e, const struct ledger_entry *entry, const struct err *err);
+void request_on_restored(struct engine *e);
 void request_tell(struct engine *e);
-void request_answered(struct engine *e);	/* a message has come: perhaps that which readers wait for */
+void request_tell_answered(struct engine *e);	/* a message has come: perhaps that which readers wait for */
 
 #endif

@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-static void again(void *ctx)
+static void try_again(void *ctx)
 {
 	engine_turn_soon(ctx);
 }
@@ -30,10 +30,10 @@ static void wait_before_next(struct engine *e, int64_t wait_us)
 	if (e->off_ends.us && wait_us < rest)
 		wait_us = rest;
 	e->half.not_before = mono_add(env_now(&e->parts.env), wait_us);
-	env_timer(&e->parts.env, &e->half.again, wait_us, again, e);
+	env_timer(&e->parts.env, &e->half.again, wait_us, try_again, e);
 }
 
-static void no_proof(struct engine *e, const char *why)
+static void note_no_proof(struct engine *e, const char *why)
 {
 	struct half *h = &e->half;
 	const char *other = model_node_name(state_model(e->state), h->of.node);
@@ -45,7 +45,7 @@ static void no_proof(struct engine *e, const char *why)
 	wait_before_next(e, ha_fence_retry_us(++h->failed));
 }
 
-static void fenced(void *ctx, const struct err *err)
+static void on_fenced(void *ctx, const struct err *err)
 {
 	struct engine *e = ctx;
 	struct half *h = &e->half;
@@ -55,7 +55,7 @@ static void fenced(void *ctx, const struct err *err)
 	if (err->code) {
 		if (err->code == -ETIMEDOUT)
 			let_off_end(e);
-		no_proof(e, err->text);
+		note_no_proof(e, err->text);
 		return;
 	}
 	h->why[0] = '\0';
@@ -84,14 +84,14 @@ static void fence(struct engine *e, const struct node *other)
 	struct err err = { 0 };
 
 	if (why) {
-		no_proof(e, why);
+		note_no_proof(e, why);
 		return;
 	}
 	engine_log(e, 5, "%s is away, and neither has the majority: it is being fenced", other->name);
 	exec_fence_request(other, &request);
-	e->half.job = fence_start(&e->parts.env, &e->parts.fence, &request, fenced, e, &err);
+	e->half.job = fence_start(&e->parts.env, &e->parts.fence, &request, on_fenced, e, &err);
 	if (!e->half.job)
-		no_proof(e, err.text);
+		note_no_proof(e, err.text);
 }
 
 void half_stop(struct engine *e)

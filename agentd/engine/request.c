@@ -58,7 +58,7 @@ static struct waiter *waiter_of(const struct engine *e, const struct command_id 
 	return &e->waiters.v[low];
 }
 
-void request_applied(struct engine *e, const struct ledger_entry *entry, const struct err *err)
+void request_on_applied(struct engine *e, const struct ledger_entry *entry, const struct err *err)
 {
 	struct waiter *w = waiter_of(e, &entry->id);
 
@@ -70,7 +70,7 @@ void request_applied(struct engine *e, const struct ledger_entry *entry, const s
 }
 
 /* The state came as a whole: those whose command it holds are told what it says of them. */
-void request_restored(struct engine *e)
+void request_on_restored(struct engine *e)
 {
 	struct waiter *w;
 
@@ -143,7 +143,7 @@ int engine_answered(struct engine *e, uint64_t ticket, struct err *ret_err)
 	return ledger_answered(e->ledger, ticket);
 }
 
-void request_answered(struct engine *e)
+void request_tell_answered(struct engine *e)
 {
 	if (!e->asked || !ledger_answered(e->ledger, e->asked))
 		return;

@@ -18,7 +18,7 @@ static inline bool is_committed(const struct world *w, const struct node *n,
 {
 	if (e->index <= w->facts.n)
 		return e->term == w->facts.v[e->index - 1].term;
-	return n->l && e->index <= n->l->committed;
+	return n->l && e->index <= n->l->log.committed;
 }
 
 /* By which its majorities are counted: a record counts from its append on (rule L8). */
@@ -97,8 +97,8 @@ static inline void check_counted(struct world *w, const struct node *n)
 {
 	const struct ledger *l = n->l;
 
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		if (m->acked && m->acked < m->state.admitted && voters_match(&l->term.record, m))
 			world_fail(w, "node %u counts what node %u acknowledged before it was let in", n->id, m->node);

@@ -43,10 +43,10 @@ static inline void forge_as(struct world *w, uint32_t like, uint32_t from, struc
 	const struct ledger *l = ledger_of(w, like);
 	struct event e = { .kind = EVENT_MESSAGE, .from = from };
 
-	m->view = l->digest;
-	m->round = l->round;
-	m->term = l->number + (uint64_t)term_offset;
-	m->version = l->version;
+	m->view = l->view.digest;
+	m->round = l->view.round;
+	m->term = l->view.number + (uint64_t)term_offset;
+	m->version = l->version.spoken;
 	ledger_msg_out(m, &e.data);
 	broadcast(w, world_node(w, like)->ring, &e);
 	event_free(&e);

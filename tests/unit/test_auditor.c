@@ -34,9 +34,9 @@ static void say(struct world *w, uint32_t node, struct ledger_msg *m)
 	_cleanup_(buf_free) struct buf out = { 0 };
 	const struct ledger *l = ledger_of(w, node);
 
-	m->version = l->version;
-	m->view = l->digest;
-	m->round = l->round;
+	m->version = l->version.spoken;
+	m->view = l->view.digest;
+	m->round = l->view.round;
 	ledger_msg_out(m, &out);
 	auditor_says(&w->nodes[node], out.data, out.len);
 }
@@ -53,7 +53,7 @@ static void test_an_entry_that_is_not_there(void **state)
 {
 	struct world *w = quiet();
 	const struct ledger *l = ledger_of(w, 2);
-	struct ledger_msg m = { .type = MSG_ACK, .term = l->number, .ack = { log_last(l) } };
+	struct ledger_msg m = { .type = MSG_ACK, .term = l->view.number, .ack = { log_last(l) } };
 
 	(void)state;
 	say(w, 2, &m);
@@ -67,7 +67,7 @@ static void test_an_entry_that_is_not_there(void **state)
 static void test_an_entry_of_another_term(void **state)
 {
 	struct world *w = quiet();
-	struct ledger_msg m = { .type = MSG_ACK, .term = ledger_of(w, 2)->number + 1, .ack = { log_last(ledger_of(w, 2)) } };
+	struct ledger_msg m = { .type = MSG_ACK, .term = ledger_of(w, 2)->view.number + 1, .ack = { log_last(ledger_of(w, 2)) } };
 
 	(void)state;
 	say(w, 2, &m);
@@ -78,7 +78,7 @@ static void test_an_entry_of_another_term(void **state)
 static void test_an_entry_without_its_fsync(void **state)
 {
 	struct world *w = quiet();
-	struct ledger_msg m = { .type = MSG_ACK, .term = ledger_of(w, 2)->number };
+	struct ledger_msg m = { .type = MSG_ACK, .term = ledger_of(w, 2)->view.number };
 
 	(void)state;
 	world_disk_break(w, 2, WORLD_DISK_FSYNC);
@@ -93,7 +93,7 @@ static void test_an_entry_without_its_fsync(void **state)
 static void test_a_promise_that_is_not_written(void **state)
 {
 	struct world *w = quiet();
-	struct ledger_msg m = { .type = MSG_PROMISE, .term = ledger_of(w, 2)->promised };
+	struct ledger_msg m = { .type = MSG_PROMISE, .term = ledger_of(w, 2)->log.promised };
 
 	(void)state;
 	say(w, 2, &m);
@@ -120,7 +120,7 @@ static void test_voters_that_are_not_written(void **state)
 	struct world *w = quiet();
 
 	(void)state;
-	ledger_of(w, 2)->voters.n--;
+	ledger_of(w, 2)->log.voters.n--;
 	world_token_loss(w, 2);
 	world_run(w, 2 * S);
 	assert_heard(w, "other voters");
@@ -130,7 +130,7 @@ static void test_a_term_without_promises(void **state)
 {
 	struct world *w = quiet();
 	_cleanup_(buf_free) struct buf listed = { 0 };
-	struct ledger_msg m = { .type = MSG_OPEN, .term = ledger_of(w, 1)->number + 1 };
+	struct ledger_msg m = { .type = MSG_OPEN, .term = ledger_of(w, 1)->view.number + 1 };
 
 	(void)state;
 	ledger_open_out(&ledger_of(w, 1)->term.listed, &listed);
@@ -157,7 +157,7 @@ static void test_a_view_of_another_ring(void **state)
 	struct world *w = quiet();
 
 	(void)state;
-	ledger_of(w, 2)->view.ring.seq--;
+	ledger_of(w, 2)->view.current.ring.seq--;
 	world_run(w, S);
 	assert_heard(w, "a view that is not there");
 }
@@ -176,7 +176,7 @@ static void test_a_gate_that_is_not_open(void **state)
 static void test_a_promise_behind_the_gate(void **state)
 {
 	struct world *w = quiet();
-	struct ledger_msg m = { .type = MSG_PROMISE, .term = ledger_of(w, 2)->promised };
+	struct ledger_msg m = { .type = MSG_PROMISE, .term = ledger_of(w, 2)->log.promised };
 
 	(void)state;
 	world_shut_gate(w, 2, true);
@@ -192,14 +192,14 @@ static void test_a_promise_behind_the_gate(void **state)
 static void test_two_views_with_one_name(void **state)
 {
 	struct world *w = quiet();
-	uint64_t name = ledger_of(w, 2)->digest;
+	uint64_t name = ledger_of(w, 2)->view.digest;
 	struct ledger_msg m = { .type = MSG_STATE, .state = ledger_member(ledger_of(w, 2), 2)->state };
 
 	(void)state;
 	world_token_loss(w, 2);
 	world_run(w, 3 * S);
 	assert_null(world_broken(w));
-	ledger_of(w, 2)->digest = name;
+	ledger_of(w, 2)->view.digest = name;
 	say(w, 2, &m);
 	assert_heard(w, "takes a view for another one");
 }
@@ -218,16 +218,16 @@ static void test_a_message_of_another_view_counts(void **state)
 	static const struct order_events credulous = { .message = count_it };
 	struct world *w = quiet();
 	_cleanup_(buf_free) struct buf out = { 0 };
-	struct ledger_msg m = { .type = MSG_ACK, .version = ledger_of(w, 2)->version, .view = ledger_of(w, 2)->digest };
+	struct ledger_msg m = { .type = MSG_ACK, .version = ledger_of(w, 2)->version.spoken, .view = ledger_of(w, 2)->view.digest };
 
 	(void)state;
 	w->nodes[2].events = &credulous;
-	m.round = ledger_of(w, 2)->round;
-	m.term = ledger_of(w, 2)->number;
+	m.round = ledger_of(w, 2)->view.round;
+	m.term = ledger_of(w, 2)->view.number;
 	ledger_msg_out(&m, &out);
 	auditor_gives(&w->nodes[2], (struct order_member){ .node = 3 }, out.data, out.len);
 	assert_null(world_broken(w));
-	ledger_of(w, 2)->digest++;
+	ledger_of(w, 2)->view.digest++;
 	auditor_gives(&w->nodes[2], (struct order_member){ .node = 3 }, out.data, out.len);
 	assert_heard(w, "of another view");
 }

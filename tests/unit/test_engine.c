@@ -690,10 +690,10 @@ static void tell(struct engine *to, uint32_t from, struct ledger_msg *m)
 	struct order_member sender = { .node = from };
 	struct buf bytes = { 0 };
 
-	m->view = to->ledger->digest;
-	m->round = to->ledger->round;
-	m->term = to->ledger->number;
-	m->version = to->ledger->version;
+	m->view = to->ledger->view.digest;
+	m->round = to->ledger->view.round;
+	m->term = to->ledger->view.number;
+	m->version = to->ledger->version.spoken;
 	ledger_msg_out(m, &bytes);
 	engine_order_events.message(to, sender, bytes.data, bytes.len);
 	buf_free(&bytes);

@@ -78,10 +78,10 @@ static void test_an_old_message_goes_out(void **state)
 	(void)state;
 	wire_put_u8(&message, LEDGER_VERSION);
 	wire_put_u8(&message, 0);
-	wire_put_u64(&message, world_engine(w, 2)->ledger->digest);
+	wire_put_u64(&message, world_engine(w, 2)->ledger->view.digest);
 	engines_say(&w->nodes[2], message.data, message.len);
 	assert_null(world_broken(w));
-	world_engine(w, 2)->ledger->digest++;
+	world_engine(w, 2)->ledger->view.digest++;
 	engines_say(&w->nodes[2], message.data, message.len);
 	buf_free(&message);
 	assert_breaks(w, 2, "since another view");

@@ -199,7 +199,7 @@ static void test_l3_what_is_unsure_goes_after_a_round(void **state)
 	hold_disks(w, 7);
 	world_propose(w, 1, 10);
 	world_settle(w);
-	view_round(l, &s, l->round + 1);
+	view_round(l, &s, l->view.round + 1);
 	ledger_effects_free(&none);
 	assert_int_equal(world_status(w, 3).last, before + 1);
 	world_ring(w, THREE, false);
@@ -215,17 +215,17 @@ static void test_l3_what_was_acknowledged_before_a_round_is_sure(void **state)
 {
 	struct world *w = world_cluster(8, 3);
 	struct ledger *l = world_node(w, 3)->l;
-	struct ledger_msg late = { .type = MSG_ACK, .term = l->number, .ack = { .index = l->term.next } };
+	struct ledger_msg late = { .type = MSG_ACK, .term = l->view.number, .ack = { .index = l->term.next } };
 
 	(void)state;
 	log_end_term(l);
-	assert_int_equal(l->ended.sure, l->term.next - 1);
+	assert_int_equal(l->log.ended.sure, l->term.next - 1);
 	log_on_late_ack(l, &late);
-	assert_int_equal(l->ended.sure, l->term.next);
+	assert_int_equal(l->log.ended.sure, l->term.next);
 	late.term++;
 	late.ack.index++;
 	log_on_late_ack(l, &late);
-	assert_int_equal(l->ended.sure, l->term.next);
+	assert_int_equal(l->log.ended.sure, l->term.next);
 	world_free(w);
 }
 
@@ -308,7 +308,7 @@ static void test_l3_a_loaded_tail_is_not_preferred(void **state)
 static void test_l3_only_the_source_opens(void **state)
 {
 	struct world *w = world_cluster(34, 3);
-	uint64_t last = world_status(w, 1).last, term = ledger_of(w, 1)->log.v[last - 1]->term;
+	uint64_t last = world_status(w, 1).last, term = ledger_of(w, 1)->log.entries.v[last - 1]->term;
 	static const char nobody[4];
 	struct ledger_msg open = { .type = MSG_OPEN,
 				   .open = { term, last, 1, nobody, sizeof(nobody) } };
@@ -354,7 +354,7 @@ static void test_l3_a_late_member_is_listed(void **state)
 	assert_true(id_is_none(&listed->members[2].incarnation));
 	world_node(w, 3)->hold_wire = false;
 	world_until_caught_up(w, THREE, 5 * US_PER_S);
-	assert_int_equal(ledger_of(w, 1)->round, 1);
+	assert_int_equal(ledger_of(w, 1)->view.round, 1);
 	assert_true(id_equal(&listed->members[2].incarnation, &world_node(w, 3)->incarnation));
 	world_free(w);
 }
@@ -504,9 +504,9 @@ static void test_l5_index_is_counted_by_all(void **state)
 		world_propose(w, 1, 20000);
 	world_run(w, US_PER_S);
 	world_ring(w, THREE, false);
-	for (int i = 0; i < 2000 && ledger_of(w, 3)->follow != FOLLOW_FETCHING; i++)
+	for (int i = 0; i < 2000 && ledger_of(w, 3)->catchup.follow != FOLLOW_FETCHING; i++)
 		settle_once(w);
-	assert_int_equal(ledger_of(w, 3)->follow, FOLLOW_FETCHING);
+	assert_int_equal(ledger_of(w, 3)->catchup.follow, FOLLOW_FETCHING);
 	for (int i = 0; i < 20; i++)
 		world_propose(w, 2, 10);
 	world_until_caught_up(w, THREE, 5 * US_PER_S);
@@ -517,7 +517,7 @@ static void test_l5_index_is_counted_by_all(void **state)
 static void test_l6_an_agents_death_is_a_view(void **state)
 {
 	struct world *w = world_cluster(16, 3);
-	uint64_t term = world_status(w, 1).term, digest = ledger_of(w, 1)->digest;
+	uint64_t term = world_status(w, 1).term, digest = ledger_of(w, 1)->view.digest;
 
 	(void)state;
 	world_crash(w, 3, true);
@@ -528,7 +528,7 @@ static void test_l6_an_agents_death_is_a_view(void **state)
 	world_boot(w, 3);
 	world_until_caught_up(w, THREE, 5 * US_PER_S);
 	assert_true(world_status(w, 1).term > term + 1);
-	assert_true(ledger_of(w, 1)->digest != digest);
+	assert_true(ledger_of(w, 1)->view.digest != digest);
 	world_free(w);
 }
 
@@ -546,7 +546,7 @@ static void test_l6_nothing_counts_before_its_state(void **state)
 	world_node(w, 2)->hold_wire = true;
 	world_ring(w, THREE, false);
 	world_settle(w);
-	assert_true(ledger_of(w, 1)->number > 0);
+	assert_true(ledger_of(w, 1)->view.number > 0);
 	forge(w, 2, &stale, 0);
 	world_settle(w);
 	world_node(w, 2)->hold_wire = false;
@@ -569,9 +569,9 @@ static void test_l6_nothing_counts_without_its_view(void **state)
 	ledger_effects out = { 0 };
 
 	(void)state;
-	m.view = ledger_of(w, 1)->digest + 1;
-	m.round = ledger_of(w, 1)->round;
-	m.term = ledger_of(w, 1)->number;
+	m.view = ledger_of(w, 1)->view.digest + 1;
+	m.round = ledger_of(w, 1)->view.round;
+	m.term = ledger_of(w, 1)->view.number;
 	ledger_msg_out(&m, &late);
 	ledger_message(ledger_of(w, 1), 2, late.data, late.len, w->now, &out);
 	assert_int_equal(world_status(w, 1).last, last);
@@ -662,7 +662,7 @@ static void test_l3_nobody_follows_below_its_promise(void **state)
 	world_node(w, 3)->hold_wire = false;
 	world_settle(w);
 	assert_true(ledger_member(ledger_of(w, 3), 3)->spoken);
-	assert_int_equal(ledger_of(w, 3)->follow, FOLLOW_NOT);
+	assert_int_equal(ledger_of(w, 3)->catchup.follow, FOLLOW_NOT);
 	assert_int_equal(said(w, MSG_ACK, 3), 0);
 	world_node(w, 1)->hold_wire = world_node(w, 2)->hold_wire = false;
 	world_until_caught_up(w, THREE, 5 * US_PER_S);
@@ -680,10 +680,10 @@ static void open_while_writing(struct world *w)
 	world_ring(w, THREE, false);
 	for (uint32_t id = 1; id <= 3; id++)
 		assert_true(deliver_one(w, world_node(w, id)));
-	assert_true(ledger_of(w, 3)->state_sent);
+	assert_true(ledger_of(w, 3)->view.state_sent);
 	hold_disks(w, 4);
 	tick_one(w, world_node(w, 3));
-	assert_true(ledger_of(w, 3)->writing.active);
+	assert_true(ledger_of(w, 3)->log.writing.active);
 	world_node(w, 3)->hold_in = true;
 	for (int i = 0; i < 10 && !ledger_of(w, 3)->term.open; i++) {
 		world_run(w, LEDGER_TICK_US);
@@ -709,10 +709,10 @@ static void test_l3_what_stays_keeps_its_promise(void **state)
 	world_settle(w);
 	open_while_writing(w);
 	world_settle(w);
-	assert_true(l->committed > l->handed);
+	assert_true(l->log.committed > l->log.handed);
 	world_ring(w, THREE, false);
 	world_settle(w);
-	assert_true(l->want_promised >= log_term(l, log_last(l)));
+	assert_true(l->log.want_promised >= log_term(l, log_last(l)));
 	hold_disks(w, 0);
 	world_until_caught_up(w, THREE, 5 * US_PER_S);
 	assert_int_equal(world_status(w, 1).bad_messages, 0);
@@ -741,12 +741,12 @@ static void test_l7_a_cut_keeps_its_promise(void **state)
 	disk_done(w, world_node(w, 1));
 	world_propose(w, 3, 10); /* 1 and 2 never write this one, 3 acknowledges it */
 	world_settle(w);
-	assert_int_equal(l->durable, last + 3);
+	assert_int_equal(l->log.durable, last + 3);
 	world_node(w, 1)->hold_wire = false;
 	world_settle(w);
-	assert_int_equal(ledger_of(w, 1)->handed, last + 2);
+	assert_int_equal(ledger_of(w, 1)->log.handed, last + 2);
 	open_while_writing(w);
-	assert_int_equal(l->truncate_from, last + 3);
+	assert_int_equal(l->log.truncate_from, last + 3);
 	world_ring(w, THREE, true);
 	lose_after(world_node(w, 3), world_node(w, 3)->delivered_ring,
 		   world_node(w, 3)->delivered_pos, 0);

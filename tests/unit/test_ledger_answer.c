@@ -165,12 +165,12 @@ static void test_not_while_fetching(void **state)
 		world_propose(w, 1, 5000);
 	world_run(w, US_PER_S);
 	world_ring(w, THREE, false);
-	for (int i = 0; ledger_of(w, 3)->follow != FOLLOW_FETCHING; i++) {
+	for (int i = 0; ledger_of(w, 3)->catchup.follow != FOLLOW_FETCHING; i++) {
 		assert_true(i < 10000);
 		settle_once(w);
 	}
 	question = ask(w, 3);
-	for (int i = 0; ledger_of(w, 3)->follow == FOLLOW_FETCHING; i++) {
+	for (int i = 0; ledger_of(w, 3)->catchup.follow == FOLLOW_FETCHING; i++) {
 		assert_true(i < 10000);
 		assert_false(answered(w, 3, question));
 		for (uint32_t id = 1; id <= 3 && i % 8 == 0; id++)

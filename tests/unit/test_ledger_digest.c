@@ -288,7 +288,7 @@ static void test_tie_while_one_catches_up(void **state)
 	(void)state;
 	flip(w, 1);
 	world_ring(w, THREE, false);
-	while (ledger_of(w, 1)->number <= before || !ledger_of(w, 1)->term.open)
+	while (ledger_of(w, 1)->view.number <= before || !ledger_of(w, 1)->term.open)
 		assert_true(settle_once(w));
 	world_node(w, 3)->hold_in = world_node(w, 3)->hold_wire = true;
 	assert_int_equal(ledger_member(ledger_of(w, 1), 3)->acked, 0);
@@ -428,7 +428,7 @@ static void test_a_source_that_differs_gives_its_log(void **state)
 	world_node(w, 1)->sum ^= 2;
 	world_node(w, 1)->flipped = true;
 	l->repair.needed = true;
-	l->repair.least = l->applied;
+	l->repair.least = l->log.applied;
 	world_node(w, 2)->hold_in = world_node(w, 3)->hold_in = true;
 	assert_int_equal(world_propose(w, 1, 10), 0);
 	world_settle(w);

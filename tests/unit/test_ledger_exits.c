@@ -38,7 +38,7 @@ static void leave(struct world *w, uint32_t node, unsigned int rest)
 static void test_l8_three_two_one_and_back(void **state)
 {
 	struct world *w = world_cluster(201, 3);
-	uint64_t records = ledger_of(w, 1)->records.n;
+	uint64_t records = ledger_of(w, 1)->log.records.n;
 
 	(void)state;
 	leave(w, 3, 3);
@@ -48,11 +48,11 @@ static void test_l8_three_two_one_and_back(void **state)
 	world_until_caught_up(w, 1, 5 * US_PER_S);
 	world_ring(w, THREE, false);
 	world_until_caught_up(w, 1, 5 * US_PER_S);
-	assert_int_equal(ledger_of(w, 1)->records.n, records + 2);
+	assert_int_equal(ledger_of(w, 1)->log.records.n, records + 2);
 	assert_int_equal(world_join(w, 2), 0);
 	assert_int_equal(world_join(w, 3), 0);
 	world_until_caught_up(w, THREE, 10 * US_PER_S);
-	assert_int_equal(ledger_of(w, 1)->records.n, records + 4);
+	assert_int_equal(ledger_of(w, 1)->log.records.n, records + 4);
 	assert_int_equal(w->alarms, 0);
 	world_free(w);
 }
@@ -215,22 +215,22 @@ static void test_l8_a_successor_takes_the_place(void **state)
 	for (uint32_t id = 2; id <= 3; id++)
 		assert_int_equal(world_join(w, id), 0);
 	world_until_caught_up(w, THREE, 30 * US_PER_S);
-	records = ledger_of(w, 1)->records.n;
+	records = ledger_of(w, 1)->log.records.n;
 	world_crash(w, 3, true);
 	world_run(w, 2 * US_PER_S);
 	exits(w, 3, "n4");
 	world_run(w, 5 * US_PER_S);
 	assert_true(votes(w, 1, 3));
 	assert_int_equal(world_join(w, 4), 0);
-	for (int i = 0; ledger_of(w, 1)->records.n == records; i++) {
+	for (int i = 0; ledger_of(w, 1)->log.records.n == records; i++) {
 		assert_true(i < 1000);
 		world_run(w, LEDGER_TICK_US);
-		assert_true(ledger_of(w, 1)->records.n <= records + 1);
+		assert_true(ledger_of(w, 1)->log.records.n <= records + 1);
 	}
 	assert_false(votes(w, 1, 3));
 	assert_false(votes(w, 1, 4));
 	world_until_caught_up(w, 1 | 2 | 8, 10 * US_PER_S);
-	assert_int_equal(ledger_of(w, 1)->records.n, records + 2);
+	assert_int_equal(ledger_of(w, 1)->log.records.n, records + 2);
 	assert_true(votes(w, 1, 4));
 	world_free(w);
 }

@@ -175,14 +175,14 @@ static void test_l12_another_one_is_asked(void **state)
 	world_propose(w, 1, 10);
 	world_run(w, US_PER_S);
 	world_boot(w, 3);
-	for (int i = 0; i < 2000 && ledger_of(w, 3)->follow != FOLLOW_FETCHING; i++)
+	for (int i = 0; i < 2000 && ledger_of(w, 3)->catchup.follow != FOLLOW_FETCHING; i++)
 		settle_once(w);
 	assert_int_equal(ledger_of(w, 3)->catchup.server, 1);
 	world_node(w, 1)->hold_in = true;
 	tap(w);
 	world_run(w, 3 * US_PER_S);
 	assert_true(said(w, MSG_ENTRIES, 2) > 0);
-	assert_int_equal(ledger_of(w, 3)->follow, FOLLOW_CAUGHT_UP);
+	assert_int_equal(ledger_of(w, 3)->catchup.follow, FOLLOW_CAUGHT_UP);
 	world_free(w);
 }
 
@@ -197,14 +197,14 @@ static void test_l12_what_is_held_back_is_bounded(void **state)
 	world_propose(w, 2, 10);
 	world_run(w, US_PER_S);
 	world_ring(w, THREE, false);
-	for (int i = 0; i < 2000 && ledger_of(w, 3)->follow != FOLLOW_FETCHING; i++)
+	for (int i = 0; i < 2000 && ledger_of(w, 3)->catchup.follow != FOLLOW_FETCHING; i++)
 		settle_once(w);
 	world_node(w, 1)->hold_wire = true;
 	assert_int_equal(ledger_of(w, 3)->catchup.server, 1);
 	for (int i = 0; i < 1300; i++)
 		world_propose(w, 2, ENTRY_DATA_MAX - 1);
 	world_settle(w);
-	assert_int_equal(ledger_of(w, 3)->follow, FOLLOW_FETCHING);
+	assert_int_equal(ledger_of(w, 3)->catchup.follow, FOLLOW_FETCHING);
 	assert_in_range(ledger_of(w, 3)->catchup.held.n, 1, 1200);
 	world_node(w, 1)->hold_wire = false;
 	world_until_caught_up(w, THREE, 30 * US_PER_S);

@@ -133,10 +133,10 @@ static void test_another_life_is_not_steady(void **state)
 	assert_string_equal(world_status(w, 2).why_not_open,
 			    "1 of 2 votes here, and this agent has voted in no term since its start: waiting for n1");
 	old.node = 1;
-	old.occasion = ledger_of(w, 2)->occasion;
+	old.occasion = ledger_of(w, 2)->pair.occasion;
 	world_proven(w, 2, &old);
 	world_run(w, 5 * US_PER_S);
-	assert_int_equal(ledger_of(w, 2)->n_proven, 1);
+	assert_int_equal(ledger_of(w, 2)->pair.n_proven, 1);
 	assert_false(world_status(w, 2).open);
 	world_free(w);
 }
@@ -173,7 +173,7 @@ static void test_forged_proofs(void **state)
 	assert_false(world_status(w, 1).open);
 	forge(w, 1, &m, 0);
 	world_settle(w);
-	assert_int_equal(ledger_of(w, 1)->n_proven, 1);
+	assert_int_equal(ledger_of(w, 1)->pair.n_proven, 1);
 	assert_false(world_status(w, 1).open);
 	world_free(w);
 }
@@ -229,7 +229,7 @@ static void test_a_pair_is_none_before_a_third_comes(void **state)
 {
 	struct world *w = world_pair(7, 3, 0);
 	struct ledger_voters pair = *ledger_voters(ledger_of(w, 1)), none = pair, three;
-	uint64_t records = ledger_of(w, 1)->records.n;
+	uint64_t records = ledger_of(w, 1)->log.records.n;
 
 	(void)state;
 	none.pair = false;
@@ -242,10 +242,10 @@ static void test_a_pair_is_none_before_a_third_comes(void **state)
 	world_settle(w);
 	world_join(w, 3);
 	world_until_caught_up(w, THREE, 10 * US_PER_S);
-	assert_int_equal(ledger_of(w, 1)->records.n, records + 2);
+	assert_int_equal(ledger_of(w, 1)->log.records.n, records + 2);
 	assert_false(ledger_voters(ledger_of(w, 1))->pair);
 	world_run(w, 5 * US_PER_S);
-	assert_int_equal(ledger_of(w, 1)->records.n, records + 2);
+	assert_int_equal(ledger_of(w, 1)->log.records.n, records + 2);
 	world_free(w);
 }
 
@@ -264,7 +264,7 @@ static void test_an_uncommitted_pair_is_none(void **state)
 		world_node(w, 2)->hold_disk = votes_of(w, 2, 2) == 1;
 		world_run(w, LEDGER_TICK_US);
 	}
-	assert_true(log_record(ledger_of(w, 1)) > ledger_of(w, 1)->committed);
+	assert_true(log_record(ledger_of(w, 1)) > ledger_of(w, 1)->log.committed);
 	cut(w);
 	assert_false(is_half(w, 1));
 	world_free(w);
@@ -333,7 +333,7 @@ static void test_rounds_after_the_proof(void **state)
 	world_proven(w, 1, &half);
 	world_run(w, 10 * US_PER_S);
 	assert_false(world_status(w, 1).open);
-	assert_true(ledger_of(w, 1)->round > 0);
+	assert_true(ledger_of(w, 1)->view.round > 0);
 	world_node(w, 1)->hold_disk = false;
 	world_run(w, 40 * US_PER_S);
 	assert_true(world_status(w, 1).open);
@@ -352,7 +352,7 @@ static void test_a_proof_goes_with_its_view(void **state)
 	world_node(w, 1)->hold_disk = true;
 	world_proven(w, 1, &half);
 	world_settle(w);
-	assert_int_equal(ledger_of(w, 1)->n_proven, 1);
+	assert_int_equal(ledger_of(w, 1)->pair.n_proven, 1);
 	world_node(w, 1)->hold_disk = false;
 	world_ring(w, BOTH, false);
 	world_until_caught_up(w, BOTH, 10 * US_PER_S);
@@ -372,11 +372,11 @@ static void test_only_a_pair_has_halves(void **state)
 	world_crash(w, 2, false);
 	world_crash(w, 3, false);
 	world_run(w, US_PER_S);
-	half.occasion = ledger_of(w, 1)->occasion;
+	half.occasion = ledger_of(w, 1)->pair.occasion;
 	for (half.node = 2; half.node <= 3; half.node++)
 		world_proven(w, 1, &half);
 	world_run(w, 5 * US_PER_S);
-	assert_int_equal(ledger_of(w, 1)->n_proven, 2);
+	assert_int_equal(ledger_of(w, 1)->pair.n_proven, 2);
 	assert_false(world_status(w, 1).open);
 	world_free(w);
 }

@@ -65,7 +65,7 @@ static void test_l5_a_lost_message_holds_nothing_up(void **state)
 	world_settle(w);
 	for (size_t i = 0; i < 7; i++)
 		assert_int_equal(w->proposed.v[i].applied, 1);
-	assert_int_equal(ledger_of(w, 1)->under_way, 0);
+	assert_int_equal(ledger_of(w, 1)->propose.under_way, 0);
 	world_free(w);
 }
 

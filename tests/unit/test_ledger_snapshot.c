@@ -55,7 +55,7 @@ static void test_log_is_bounded(void **state)
 			const struct node *n = world_node(w, id);
 
 			assert_true(world_status(w, id).last - world_status(w, id).snapshot <= BOUND);
-			assert_int_equal(n->l->base.index, n->disk.snapshot.index);
+			assert_int_equal(n->l->log.base.index, n->disk.snapshot.index);
 			assert_true(n->disk.entries.n <= BOUND);
 		}
 	}
@@ -106,9 +106,9 @@ static void test_restart(void **state)
 	v = ledger_voters(ledger_of(w, 2));
 	assert_int_equal(v->n, 3);
 	for (size_t i = 0; i < 3; i++)
-		assert_int_equal(voters_admitted(ledger_of(w, 1), v->v[i].node, &v->v[i].store),
-				 voters_admitted(ledger_of(w, 2), v->v[i].node, &v->v[i].store));
-	assert_int_equal(voters_admitted(ledger_of(w, 2), 1, &v->v[0].store), 1);
+		assert_int_equal(log_admitted(ledger_of(w, 1), v->v[i].node, &v->v[i].store),
+				 log_admitted(ledger_of(w, 2), v->v[i].node, &v->v[i].store));
+	assert_int_equal(log_admitted(ledger_of(w, 2), 1, &v->v[0].store), 1);
 	assert_int_equal(w->alarms, 0);
 	world_free(w);
 }

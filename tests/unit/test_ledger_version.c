@@ -164,9 +164,9 @@ static void forge_in(struct world *w, uint32_t from, struct ledger_msg *m, uint8
 	const struct ledger *l = ledger_of(w, 1);
 	struct event e = { .kind = EVENT_MESSAGE, .from = from };
 
-	m->view = l->digest;
-	m->round = l->round;
-	m->term = l->number;
+	m->view = l->view.digest;
+	m->round = l->view.round;
+	m->term = l->view.number;
 	m->version = LEDGER_VERSION;
 	ledger_msg_out(m, &e.data);
 	e.data.data[0] = (char)version;
@@ -227,8 +227,8 @@ static void test_tomorrow(void **state)
 		world_node(w, 3)->hold_wire = true;
 		world_ring(w, THREE, false);
 		world_settle(w);
-		m.state = ledger_of(w, 3)->n_members ? ledger_member(ledger_of(w, 1), 1)->state : m.state;
-		m.state.store = ledger_of(w, 3)->store;
+		m.state = ledger_of(w, 3)->members.n ? ledger_member(ledger_of(w, 1), 1)->state : m.state;
+		m.state.store = ledger_of(w, 3)->log.store;
 		m.state.incarnation = world_node(w, 3)->incarnation;
 		m.state.speaks = (struct msg_speaks){ oldest, LEDGER_VERSION + 1, LEDGER_VERSION };
 		forge_as(w, 1, 3, &m, 0);
@@ -254,7 +254,7 @@ static void test_left_behind(void **state)
 	world_ring(w, THREE, false);
 	world_settle(w);
 	m.state = ledger_member(ledger_of(w, 1), 1)->state;
-	m.state.store = ledger_of(w, 2)->store;
+	m.state.store = ledger_of(w, 2)->log.store;
 	m.state.incarnation = world_node(w, 2)->incarnation;
 	m.state.speaks = (struct msg_speaks){ LEDGER_VERSION, LEDGER_VERSION + 1, LEDGER_VERSION + 1 };
 	forge_as(w, 1, 2, &m, 0);

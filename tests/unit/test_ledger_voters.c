@@ -38,7 +38,7 @@ static void test_l7_blank_stores_wait(void **state)
 static void test_l7_a_wiped_store_has_no_vote(void **state)
 {
 	struct world *w = world_cluster(19, 3);
-	uint64_t records = ledger_of(w, 1)->records.n;
+	uint64_t records = ledger_of(w, 1)->log.records.n;
 
 	(void)state;
 	world_crash(w, 3, false);
@@ -52,7 +52,7 @@ static void test_l7_a_wiped_store_has_no_vote(void **state)
 	assert_int_equal(world_status(w, 3).last, 0);
 	world_boot(w, 1);
 	world_until_caught_up(w, THREE, 10 * US_PER_S);
-	assert_int_equal(ledger_of(w, 1)->records.n, records + 2);
+	assert_int_equal(ledger_of(w, 1)->log.records.n, records + 2);
 	assert_true(id_equal(&ledger_voters(ledger_of(w, 1))->v[2].store,
 			     &world_node(w, 3)->disk.store));
 	world_free(w);
@@ -112,12 +112,12 @@ static void test_l7_who_came_again_is_remembered(void **state)
 
 	(void)state;
 	without.n = 2;
-	voters_committed(l, &without);
-	assert_int_equal(l->n_seen, 3);
-	last = &l->seen[l->n_seen - 1];
+	voters_note_committed(l, &without);
+	assert_int_equal(l->voters.n_seen, 3);
+	last = &l->voters.seen[l->voters.n_seen - 1];
 	assert_int_equal(last->node, 3);
 	assert_int_equal(last->ack_index, log_last(l));
-	assert_int_equal(last->admitted, voters_admitted(l, 3, &last->store));
+	assert_int_equal(last->admitted, log_admitted(l, 3, &last->store));
 	world_free(w);
 }
 
@@ -177,7 +177,7 @@ static void test_l7_a_foreign_store_is_ignored(void **state)
 	world_propose(w, 1, 10);
 	world_run(w, US_PER_S);
 	assert_int_equal(world_status(w, 1).waiting, 0);
-	assert_true(id_equal(&ours, &ledger_of(w, 1)->cluster));
+	assert_true(id_equal(&ours, &ledger_of(w, 1)->log.cluster));
 	assert_int_equal(world_status(w, 3).last, world_node(w, 3)->disk.entries.n);
 	world_free(w);
 }
@@ -496,9 +496,9 @@ static void test_l7_an_absurd_promise_is_left_out(void **state)
 	world_until_caught_up(w, 3, 10 * US_PER_S);
 	assert_true(world_status(w, 1).term < 100);
 	assert_false(world_status(w, 3).caught_up);
-	round = ledger_of(w, 1)->round;
+	round = ledger_of(w, 1)->view.round;
 	world_run(w, 60 * US_PER_S);
-	assert_int_equal(ledger_of(w, 1)->round, round);
+	assert_int_equal(ledger_of(w, 1)->view.round, round);
 	assert_int_equal(world_status(w, 1).bad_messages, 0);
 	world_free(w);
 }

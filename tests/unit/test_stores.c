@@ -31,9 +31,9 @@ static struct ledger_seen *memory_of(struct ledger *l, uint32_t node)
 {
 	size_t i = 0;
 
-	while (l->seen[i].node != node)
+	while (l->voters.seen[i].node != node)
 		i++;
-	return &l->seen[i];
+	return &l->voters.seen[i];
 }
 
 static void assert_broken(struct world *w, const char *word)
@@ -52,8 +52,8 @@ static void test_an_acknowledgement_is_not_remembered(void **state)
 	struct ledger *l = ledger_of(w, 2);
 
 	(void)state;
-	memset(l->seen, 0, sizeof(l->seen));
-	l->n_seen = LEDGER_VOTERS_MAX;
+	memset(l->voters.seen, 0, sizeof(l->voters.seen));
+	l->voters.n_seen = LEDGER_VOTERS_MAX;
 	world_token_loss(w, 1);
 	assert_broken(w, "does not remember");
 }
@@ -67,7 +67,7 @@ static void test_a_store_that_was_set_back_counts(void **state)
 	world_agent_kill(w, 1);
 	world_disk_roll_back(w, 1, 4);
 	assert_true(w->nodes[1].disk.fate.less);
-	ledger_of(w, 2)->n_seen = ledger_of(w, 3)->n_seen = 0;
+	ledger_of(w, 2)->voters.n_seen = ledger_of(w, 3)->voters.n_seen = 0;
 	world_agent_start(w, 1);
 	assert_broken(w, "has lost what it had acknowledged");
 }
@@ -166,10 +166,10 @@ static void test_somebody_acknowledges_below_its_promise(void **state)
 	struct stores_counted before = stores_before(&w->nodes[2], 2);
 
 	(void)state;
-	ledger_of(w, 2)->promised += 10;
+	ledger_of(w, 2)->log.promised += 10;
 	before.acked = 0;
 	stores_after(&w->nodes[2], 2, &before);
-	ledger_of(w, 2)->promised -= 10;
+	ledger_of(w, 2)->log.promised -= 10;
 	assert_broken(w, "to take part in none below");
 }
 

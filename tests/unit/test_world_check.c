@@ -251,7 +251,7 @@ static void test_a_blank_store_follows_unasked(void **state)
 	struct ledger *l = world_engine(w, 3)->ledger;
 
 	(void)state;
-	l->store.b[0] ^= 1;
+	l->log.store.b[0] ^= 1;
 	rename_cluster(w);
 	assert_broken(w, "nobody has asked");
 }

@@ -154,9 +154,9 @@ static void check_view(struct world_node *n, const struct ledger *l)
 {
 	if (n->ring_awaited)
 		world_break(n->w, "%s speaks between two rings", n->name);
-	else if (!same_ring(&l->view.ring, &n->told_ring) || l->view.n_members != n->told.n)
+	else if (!same_ring(&l->view.current.ring, &n->told_ring) || l->view.current.n_members != n->told.n)
 		world_break(n->w, "%s speaks in a view that is not there", n->name);
-	else if (l->quorate && !world_told_once(n))
+	else if (l->input.quorate && !world_told_once(n))
 		world_break(n->w, "%s believes that its ring is quorate", n->name);
 }
 
@@ -190,7 +190,7 @@ static void check_open(struct world_node *n, const struct ledger *l, struct ledg
 	struct ledger_open o = { 0 };
 
 	ledger_open_in(m->open.data, m->open.len, &o);
-	if (!o.n_proven && !is_majority(n->w, &l->voters, has_promised, m))
+	if (!o.n_proven && !is_majority(n->w, &l->log.voters, has_promised, m))
 		world_break(n->w, "%s opens term %" PRIu64 " without the promises of a majority", n->name, m->term);
 }
 
@@ -282,7 +282,7 @@ static void check_said(struct world_node *n, const struct ledger *l, struct ledg
 		check_name(n, m->view);
 		if (!outdated)
 			check_state(n, &m->state);
-		compare_state(remembered(n->w, n->id, &l->store), &m->state);
+		compare_state(remembered(n->w, n->id, &l->log.store), &m->state);
 		break;
 	case MSG_PROMISE:
 		check_promise(n, m->term);
@@ -333,7 +333,7 @@ void auditor_says(struct world_node *n, const void *data, size_t len)
 	const struct ledger *l = n->engine ? n->engine->ledger : NULL;
 	struct ledger_msg m;
 
-	if (l && ledger_msg_in(data, len, &m) == 0 && m.view == l->digest && m.round == l->round)
+	if (l && ledger_msg_in(data, len, &m) == 0 && m.view == l->view.digest && m.round == l->view.round)
 		check_said(n, l, &m, m.type == MSG_STATE && is_outdated(n->engine, data, &m));
 }
 
@@ -341,9 +341,9 @@ static bool may_count(const struct ledger *l, uint32_t from, const struct ledger
 {
 	const struct member *member = ledger_member(l, from);
 
-	if (m->view != l->digest || !member)
+	if (m->view != l->view.digest || !member)
 		return false;
-	return m->type == MSG_STATE ? m->round >= l->round : m->round == l->round && member->spoken;
+	return m->type == MSG_STATE ? m->round >= l->view.round : m->round == l->view.round && member->spoken;
 }
 
 /* Of all that members judge by; FNV-1a. */
@@ -352,12 +352,12 @@ static uint64_t judged_by(const struct ledger *l)
 	const uint64_t prime = UINT64_C(1099511628211);
 	uint64_t sum = UINT64_C(14695981039346656037);
 
-	sum = (sum ^ l->round) * prime;
-	sum = (sum ^ l->number) * prime;
+	sum = (sum ^ l->view.round) * prime;
+	sum = (sum ^ l->view.number) * prime;
 	sum = (sum ^ l->term.next) * prime;
 	sum = (sum ^ l->term.commit) * prime;
-	for (size_t i = 0; i < l->n_members; i++) {
-		const struct member *m = &l->members[i];
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
 
 		sum = (sum ^ (uint64_t)(m->spoken | m->promised << 1 | m->gate_shut << 2)) * prime;
 		sum = (sum ^ m->acked) * prime;
@@ -373,7 +373,7 @@ void auditor_gives(struct world_node *n, struct order_member from, const void *d
 	bool idle = l && !may_count(l, from.node, &m);
 	uint64_t before = idle ? judged_by(l) : 0;
 
-	if (!idle && l && (m.type == MSG_PROMISE || m.type == MSG_ACK) && ledger_msg_in(data, len, &m) == 0 && m.term == l->number)
+	if (!idle && l && (m.type == MSG_PROMISE || m.type == MSG_ACK) && ledger_msg_in(data, len, &m) == 0 && m.term == l->view.number)
 		remember(n->w, from.node, &ledger_member(l, from.node)->state.store, &m);
 	n->events->message(n->events_ctx, from, data, len);
 	if (idle && judged_by(l) != before)

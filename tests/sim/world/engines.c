@@ -48,6 +48,6 @@ void engines_say(struct world_node *n, const void *data, size_t len)
 	wire_u8(&w);
 	wire_u8(&w);
 	view = wire_u64(&w);
-	if (!w.failed && n->engine && n->engine->ledger && view != n->engine->ledger->digest)
+	if (!w.failed && n->engine && n->engine->ledger && view != n->engine->ledger->view.digest)
 		world_break(n->w, "%s sends what has waited since another view", n->name);
 }

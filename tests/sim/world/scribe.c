@@ -77,7 +77,7 @@ static void end(struct scribe *s)
 
 static void put_view(struct scribe *s, const struct ledger *l)
 {
-	buf_printf(s->out, ", \"view\": \"%016" PRIx64 ".%" PRIu64 "\"", l->digest, l->round);
+	buf_printf(s->out, ", \"view\": \"%016" PRIx64 ".%" PRIu64 "\"", l->view.digest, l->view.round);
 }
 
 static void put_store(struct scribe *s, const struct id *store)
@@ -138,7 +138,7 @@ static struct line line_of(const struct ledger_entry *e)
 /* Up to which index the log is still what it was; what its base stands for is. */
 static uint64_t same_upto(const struct ledger *l, const struct seen *seen)
 {
-	uint64_t i = l->base.index < seen->log.n ? l->base.index : seen->log.n;
+	uint64_t i = l->log.base.index < seen->log.n ? l->log.base.index : seen->log.n;
 
 	for (; i < seen->log.n && i < log_last(l); i++) {
 		struct line is = line_of(log_get(l, i + 1));
@@ -158,8 +158,8 @@ static void append(struct scribe *s, const struct world_node *n, struct seen *se
 	number(s, "term", e->term);
 	number(s, "index", e->index);
 	buf_printf(s->out, ", \"id\": \"%016" PRIx64 "\"", line.sum);
-	if (l->term.open && e->term != l->number)
-		number(s, "in", l->number);
+	if (l->term.open && e->term != l->view.number)
+		number(s, "in", l->view.number);
 	put_voters(s, e);
 	end(s);
 	vec_push(&seen->log, line);
@@ -173,7 +173,7 @@ static void look_at_log(struct scribe *s, struct world_node *n, struct seen *see
 	if (same < seen->log.n) {
 		begin(s, n, "truncate");
 		number(s, "index", same + 1);
-		number(s, "in", l->number);
+		number(s, "in", l->view.number);
 		end(s);
 		cut_to(seen, same);
 	}
@@ -185,19 +185,19 @@ static void look_at_log(struct scribe *s, struct world_node *n, struct seen *see
 static void look_at_snapshot(struct scribe *s, struct world_node *n, struct seen *seen)
 {
 	const struct ledger *l = n->engine->ledger;
-	bool stays = l->base.index <= seen->log.n && seen->log.v[l->base.index - 1].term == l->base.term;
+	bool stays = l->log.base.index <= seen->log.n && seen->log.v[l->log.base.index - 1].term == l->log.base.term;
 
 	begin(s, n, "snapshot");
-	number(s, "term", l->base.term);
-	number(s, "index", l->base.index);
-	number(s, "in", l->number);
+	number(s, "term", l->log.base.term);
+	number(s, "index", l->log.base.index);
+	number(s, "in", l->view.number);
 	end(s);
 	if (!stays)
 		cut_to(seen, seen->committed);
-	while (seen->log.n < l->base.index)
+	while (seen->log.n < l->log.base.index)
 		vec_push(&seen->log, (struct line){ .term = 0 });
-	seen->log.v[l->base.index - 1].term = l->base.term;
-	seen->committed = seen->applied = l->base.index;
+	seen->log.v[l->log.base.index - 1].term = l->log.base.term;
+	seen->committed = seen->applied = l->log.base.index;
 }
 
 /* ---- views, lives ---- */
@@ -209,14 +209,14 @@ static void look_at_view(struct scribe *s, struct world_node *n, struct seen *se
 
 	begin(s, n, "view");
 	put_view(s, l);
-	if (seen->digest != l->digest && left)
+	if (seen->digest != l->view.digest && left)
 		number(s, "left", left);
 	end(s);
 	same = same_upto(l, seen);
 	begin(s, n, "forget");
 	number(s, "index", same);
-	if (l->loaded)
-		number(s, "doubtful", l->loaded);
+	if (l->log.loaded)
+		number(s, "doubtful", l->log.loaded);
 	end(s);
 	cut_to(seen, same);
 }
@@ -239,24 +239,24 @@ static void put_entries(struct scribe *s, const struct ledger *l, struct seen *s
 static void look_at_life(struct scribe *s, struct world_node *n, struct seen *seen)
 {
 	const struct ledger *l = n->engine->ledger;
-	bool other = !id_equal(&seen->store, &l->store);
+	bool other = !id_equal(&seen->store, &l->log.store);
 	uint64_t same = other ? 0 : same_upto(l, seen);
-	bool lost = !other && (same < seen->durable || l->promised < seen->promised);
+	bool lost = !other && (same < seen->durable || l->log.promised < seen->promised);
 
 	begin(s, n, lost ? "lost" : "restart");
 	buf_str(s->out, ", \"store\": ");
-	put_store(s, &l->store);
+	put_store(s, &l->log.store);
 	number(s, "index", same);
-	number(s, "promised", l->promised);
-	number(s, "committed", l->committed);
+	number(s, "promised", l->log.promised);
+	number(s, "committed", l->log.committed);
 	cut_to(seen, same);
 	put_entries(s, l, seen);
 	end(s);
 	seen->life = n->life;
-	seen->store = l->store;
-	seen->durable = l->durable;
-	seen->committed = seen->applied = l->committed;
-	seen->base = l->base.index;
+	seen->store = l->log.store;
+	seen->durable = l->log.durable;
+	seen->committed = seen->applied = l->log.committed;
+	seen->base = l->log.base.index;
 	seen->digest = seen->round = seen->term = seen->ended = 0;
 	seen->caught_up = seen->failed = false;
 }
@@ -276,16 +276,16 @@ static void look_at_counts(struct scribe *s, struct world_node *n, struct seen *
 {
 	const struct ledger *l = n->engine->ledger;
 
-	if (l->durable > seen->durable)
-		tell_index(s, n, "durable", 0, l->durable);
-	if (l->committed > seen->committed)
-		tell_index(s, n, "commit", l->number, l->committed);
-	seen->durable = l->durable;
-	seen->committed = l->committed;
-	seen->promised = l->promised;
-	seen->term = l->term.open ? l->number : 0;
-	seen->ended = l->ended.term;
-	seen->caught_up = l->follow == FOLLOW_CAUGHT_UP;
+	if (l->log.durable > seen->durable)
+		tell_index(s, n, "durable", 0, l->log.durable);
+	if (l->log.committed > seen->committed)
+		tell_index(s, n, "commit", l->view.number, l->log.committed);
+	seen->durable = l->log.durable;
+	seen->committed = l->log.committed;
+	seen->promised = l->log.promised;
+	seen->term = l->term.open ? l->view.number : 0;
+	seen->ended = l->log.ended.term;
+	seen->caught_up = l->catchup.follow == FOLLOW_CAUGHT_UP;
 }
 
 /* No rule knows a person's word: an OPEN that rests on it, and what comes of that, is not told. */
@@ -311,10 +311,10 @@ static void look_at_term(struct scribe *s, const struct world_node *n, const str
 {
 	const struct ledger *l = n->engine->ledger;
 
-	if (!l->term.open || seen->term == l->number ||
-	    (s->open_term == l->number && s->open_index == l->term.open_index && s->open_source == l->term.source))
+	if (!l->term.open || seen->term == l->view.number ||
+	    (s->open_term == l->view.number && s->open_index == l->term.open_index && s->open_source == l->term.source))
 		return;
-	s->open_term = l->number;
+	s->open_term = l->view.number;
 	s->open_index = l->term.open_index;
 	s->open_source = l->term.source;
 	if (is_forced(&l->term.listed)) {
@@ -323,7 +323,7 @@ static void look_at_term(struct scribe *s, const struct world_node *n, const str
 		return;
 	}
 	buf_printf(s->out, "{\"event\": \"open\", \"node\": %u", l->term.source);
-	number(s, "term", l->number);
+	number(s, "term", l->view.number);
 	number(s, "index", l->term.open_index);
 	put_proven(s, &l->term.listed);
 	put_view(s, l);
@@ -336,26 +336,26 @@ static void look(struct scribe *s, struct world_node *n, struct seen *seen)
 
 	if (seen->life != n->life)
 		look_at_life(s, n, seen);
-	if (l->failed && !seen->failed) {
+	if (l->log.failed && !seen->failed) {
 		begin(s, n, "failed");
 		end(s);
 	}
-	seen->failed = l->failed;
+	seen->failed = l->log.failed;
 	if (seen->failed)
 		return;
-	if (seen->digest != l->digest || seen->round != l->round) {
+	if (seen->digest != l->view.digest || seen->round != l->view.round) {
 		look_at_view(s, n, seen);
-		seen->digest = l->digest;
-		seen->round = l->round;
+		seen->digest = l->view.digest;
+		seen->round = l->view.round;
 	}
 	look_at_term(s, n, seen);
-	if (l->base.index > seen->base && l->base.index > seen->applied)
+	if (l->log.base.index > seen->base && l->log.base.index > seen->applied)
 		look_at_snapshot(s, n, seen);
-	seen->base = l->base.index;
+	seen->base = l->log.base.index;
 	look_at_log(s, n, seen);
 	look_at_counts(s, n, seen);
-	if (l->applied > seen->applied)
-		seen->applied = l->applied;
+	if (l->log.applied > seen->applied)
+		seen->applied = l->log.applied;
 }
 
 /* Once somebody has lied where no rule helps, nothing more is to be checked. */
@@ -383,7 +383,7 @@ static bool takes(const struct world_node *n, const void *data, size_t len, stru
 {
 	const struct ledger *l = n->engine ? n->engine->ledger : NULL;
 
-	return l && ledger_msg_in(data, len, ret) == 0 && ret->view == l->digest && ret->round == l->round &&
+	return l && ledger_msg_in(data, len, ret) == 0 && ret->view == l->view.digest && ret->round == l->view.round &&
 	       (ret->type == MSG_PROMISE || ret->type == MSG_ACK);
 }
 
@@ -416,7 +416,7 @@ void scribe_hears(struct world_node *n, uint32_t from, const void *data, size_t 
 	if (!writes(n->w))
 		return;
 	scribe_look(n);
-	if (!takes(n, data, len, &m) || m.term != n->engine->ledger->number)
+	if (!takes(n, data, len, &m) || m.term != n->engine->ledger->view.number)
 		return;
 	heard = &n->w->scribe->nodes[from].heard[m.type == MSG_ACK];
 	if (heard->view == m.view && heard->round == m.round && heard->term == m.term && heard->index >= m.ack.index)

@@ -36,13 +36,13 @@ void stores_agent_ends(struct world_node *n, bool witnessed)
 
 		if (i == n->id)
 			continue;
-		if (!m || m->acked == 0 || m->acked < m->state.admitted || (fate->term && fate->term != l->number)) {
+		if (!m || m->acked == 0 || m->acked < m->state.admitted || (fate->term && fate->term != l->view.number)) {
 			fate->term = 0;
 			return;
 		}
 		if (!fate->term || m->acked < fate->acked)
 			fate->acked = m->acked;
-		fate->term = l->number;
+		fate->term = l->view.number;
 	}
 }
 
@@ -122,9 +122,9 @@ struct stores_counted stores_before(const struct world_node *n, uint32_t from)
 
 static const struct ledger_seen *memory_of(const struct ledger *l, const struct member *m)
 {
-	for (size_t i = 0; i < l->n_seen; i++)
-		if (l->seen[i].node == m->node && id_equal(&l->seen[i].store, &m->state.store))
-			return &l->seen[i];
+	for (size_t i = 0; i < l->voters.n_seen; i++)
+		if (l->voters.seen[i].node == m->node && id_equal(&l->voters.seen[i].store, &m->state.store))
+			return &l->voters.seen[i];
 	return NULL;
 }
 
@@ -133,10 +133,10 @@ static void check_remembered(struct world_node *n, const struct member *m, const
 	const struct ledger *l = n->engine->ledger;
 	const struct ledger_seen *seen;
 
-	if ((m->promised <= before->promised && m->acked <= before->acked) || !voters_match(&l->voters, m))
+	if ((m->promised <= before->promised && m->acked <= before->acked) || !voters_match(&l->log.voters, m))
 		return;
 	seen = memory_of(l, m);
-	if (!seen || seen->promised < l->number || (m->acked > before->acked && (seen->ack_term != l->number || seen->ack_index < m->acked)))
+	if (!seen || seen->promised < l->view.number || (m->acked > before->acked && (seen->ack_term != l->view.number || seen->ack_index < m->acked)))
 		world_break(n->w, "%s does not remember what the store of n%u has promised or acknowledged", n->name, m->node);
 }
 
@@ -148,17 +148,17 @@ static void note_own(struct world_node *n, const struct member *m)
 	n->disk.fate.counts = m->acked;
 	if (voters_match(&l->term.record, m))
 		n->disk.fate.voted = n->life;
-	if (l->promised > l->number)
+	if (l->log.promised > l->view.number)
 		world_break(n->w, "%s acknowledges in term %" PRIu64 ", and has promised to take part in none below %" PRIu64, n->name,
-			    l->number, l->promised);
+			    l->view.number, l->log.promised);
 }
 
 /* What it has said is of the agent that is there now: what came before it told of what there was then. */
 static bool is_of_this_life(const struct ledger *l, const struct world_node *of)
 {
-	for (size_t i = 0; i < l->view.n_members; i++)
-		if (l->view.members[i].node == of->id)
-			return of->agent_up && l->view.members[i].pid == of->pid;
+	for (size_t i = 0; i < l->view.current.n_members; i++)
+		if (l->view.current.members[i].node == of->id)
+			return of->agent_up && l->view.current.members[i].pid == of->pid;
 	return false;
 }
 
@@ -220,8 +220,8 @@ void stores_after(struct world_node *n, uint32_t from, const struct stores_count
 		check_admitted(n, m);
 	if (!before->open && l->term.open && l->term.listed.n_proven)
 		check_half(n);
-	for (size_t i = 0; i < l->n_members; i++)
-		check_trusted(n, &l->members[i]);
+	for (size_t i = 0; i < l->members.n; i++)
+		check_trusted(n, &l->members.v[i]);
 	if (before->open && l->term.open && l->term.record_index != before->record_index &&
 	    (before->commit == 0 || before->record_index > before->commit))
 		world_break(n->w, "%s has a voters' record at %" PRIu64 " while the one before is not committed", n->name, l->term.record_index);

@@ -566,11 +566,11 @@ static void check_blank(struct world *w, const struct world_node *n)
 	const struct ledger *l = n->engine->ledger;
 	uint64_t last = log_last(l);
 
-	if (w->witness->nodes[n->id].log_last == last && w->witness->nodes[n->id].joining == l->joining)
+	if (w->witness->nodes[n->id].log_last == last && w->witness->nodes[n->id].joining == l->self.joining)
 		return;
 	w->witness->nodes[n->id].log_last = last;
-	w->witness->nodes[n->id].joining = l->joining;
-	if (!l->joining && !l->failed && voters_half_joined(l))
+	w->witness->nodes[n->id].joining = l->self.joining;
+	if (!l->self.joining && !l->log.failed && log_half_joined(l))
 		world_break(w, "the blank store of %s is given entries, and nobody has asked for that", n->name);
 }
 

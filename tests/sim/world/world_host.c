@@ -137,7 +137,7 @@ static const char *gate_is_shut(const struct world_node *n)
 		return "its ring is not quorate";
 	if (!l || !l->term.open)
 		return "no term is open";
-	if (l->follow != FOLLOW_CAUGHT_UP || l->applied < l->term.open_index)
+	if (l->catchup.follow != FOLLOW_CAUGHT_UP || l->log.applied < l->term.open_index)
 		return "it has not caught up";
 	if (l->repair.needed)
 		return "its state is known not to be the others'";
