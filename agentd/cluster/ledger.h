@@ -27,7 +27,14 @@
  * number rises stands in agentd/HACKING.md.
  */
 #define LEDGER_VERSION	      5
-#define LEDGER_VERSION_OLDEST 3
+#define LEDGER_VERSION_OLDEST 4
+
+/*
+ * The form of the messages before a round has agreed on a version. Agents that know only this form
+ * take no part. The form stays because agents of version 4 write every STATE in it, begin each round
+ * in it, and ignore newer messages until a STATE names a level or all members have spoken.
+ */
+#define LEDGER_VERSION_OPENING 3
 
 /*
  * Of the replicated state after the entry at @index: a strong sum of its canonical bytes, so that equal states have equal ones.
@@ -79,8 +86,8 @@ struct ledger_open {
 	uint32_t nodes[ORDER_MEMBERS_MAX];	/* in the ring, with or without an agent; sorted */
 	size_t n_nodes;
 	/*
-	 * For so many whole seconds no member had an open term; LEDGER_CLOSED_MAX: not since their agents began. Version 3
-	 * says nothing of it: 0.
+	 * For so many whole seconds no member had an open term; LEDGER_CLOSED_MAX: not since their agents began. It is 0
+	 * until a new cluster has its first level.
 	 */
 	uint32_t closed_s;
 	/*
@@ -320,7 +327,7 @@ void ledger_digest(struct ledger *l, const struct ledger_digest *d);
 
 /* What the members have said of the state at an index, for people. */
 enum ledger_verdict {
-	LEDGER_NO_ANSWER,		/* (yet): it is away, or lags, or speaks an older version */
+	LEDGER_NO_ANSWER,		/* (yet): it is away, or lags, or the round has no version yet */
 	LEDGER_SAME,
 	LEDGER_DIFFERS,			/* from the majority; or there is none */
 	LEDGER_VERDICT_MAX

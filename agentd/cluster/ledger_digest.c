@@ -164,7 +164,7 @@ void digest_say(const struct ledger *l, struct msg_tick *t)
 
 bool ledger_digest_wanted(const struct ledger *l, uint64_t term)
 {
-	return l->term.open && term == l->view.number && l->version.spoken > LEDGER_VERSION_OLDEST;
+	return l->term.open && term == l->view.number && l->version.spoken > LEDGER_VERSION_OPENING;
 }
 
 void ledger_digest(struct ledger *l, const struct ledger_digest *d)
@@ -240,7 +240,7 @@ void repair_tick(struct ledger *l, struct step *s)
 {
 	struct repair *r = &l->repair;
 
-	if (!r->needed || l->catchup.follow != FOLLOW_CAUGHT_UP || l->version.spoken == LEDGER_VERSION_OLDEST || s->now.us < r->again.us)
+	if (!r->needed || l->catchup.follow != FOLLOW_CAUGHT_UP || l->version.spoken == LEDGER_VERSION_OPENING || s->now.us < r->again.us)
 		return;
 	if (r->server != 0 && ++r->quiet_ticks < ASK_AGAIN_TICKS)
 		return;

@@ -32,28 +32,26 @@ static bool stamp_sound(int64_t us)
 }
 
 /*
- * A STATE stands where its term would be what its sender speaks, and three facts about it: version 3 looks at no term of a
- * STATE, so it can read it, as later versions must be able to.
+ * In place of a term, a STATE carries the versions that its sender speaks, and three facts about the
+ * sender. Agents of version 4 name the opening form as their oldest version.
  */
 static int speaks_in(uint64_t word, struct msg_state *ret)
 {
-	struct msg_speaks s = { LEDGER_VERSION_OLDEST, LEDGER_VERSION_OLDEST, 0 };
+	struct msg_speaks s = { (uint8_t)(word >> 16), (uint8_t)(word >> 8), (uint8_t)word };
 
-	ret->steady = word & SPEAKS_MARK && word & SPEAKS_STEADY;
-	ret->doubtful = word & SPEAKS_MARK && word & SPEAKS_DOUBT;
-	ret->closed_s = word & SPEAKS_MARK ? word >> SPEAKS_CLOSED & LEDGER_CLOSED_MAX : 0;
-	if (word & SPEAKS_MARK)
-		s = (struct msg_speaks){ (uint8_t)(word >> 16), (uint8_t)(word >> 8), (uint8_t)word };
+	ret->steady = word & SPEAKS_STEADY;
+	ret->doubtful = word & SPEAKS_DOUBT;
+	ret->closed_s = word >> SPEAKS_CLOSED & LEDGER_CLOSED_MAX;
 	ret->speaks = s;
-	return s.oldest >= LEDGER_VERSION_OLDEST && s.oldest <= s.newest && s.level <= s.newest ? 0 : -EBADMSG;
+	if (s.oldest < LEDGER_VERSION_OPENING || s.newest < LEDGER_VERSION_OLDEST)
+		return -EBADMSG;
+	return s.oldest <= s.newest && s.level <= s.newest ? 0 : -EBADMSG;
 }
 
 static uint64_t speaks_out(const struct ledger_msg *m)
 {
 	const struct msg_speaks *s = &m->state.speaks;
 
-	if (s->newest <= LEDGER_VERSION_OLDEST)
-		return m->term;
 	return SPEAKS_MARK | (m->state.steady ? SPEAKS_STEADY : 0) |
 	       (m->state.doubtful ? SPEAKS_DOUBT : 0) | (uint64_t)m->state.closed_s << SPEAKS_CLOSED |
 	       (uint64_t)s->oldest << 16 | (uint64_t)s->newest << 8 | s->level;
@@ -226,7 +224,7 @@ static int batch_in(struct wire *w, struct ledger_msg *m)
 		return -EBADMSG;
 	more = *w;
 	for (; wire_left(w) > 0; alone = false) {
-		if (m->version == LEDGER_VERSION_OLDEST || ledger_command_in(w, &c) < 0 || c.kind != ENTRY_COMMAND)
+		if (m->version == LEDGER_VERSION_OPENING || ledger_command_in(w, &c) < 0 || c.kind != ENTRY_COMMAND)
 			return -EBADMSG;
 	}
 	m->command.more = more;
@@ -296,7 +294,7 @@ static int tick_in(struct wire *w, struct ledger_msg *m)
 	t->n_answers = t->n_digests = 0;
 	if (!number_sound(t->applied) || !stamp_sound(t->stamp_us))
 		return -EBADMSG;
-	if (m->version == LEDGER_VERSION_OLDEST)
+	if (m->version == LEDGER_VERSION_OPENING)
 		return 0;
 	t->number = wire_u64(w);
 	if (t->number == 0)
@@ -311,7 +309,7 @@ static void tick_out(const struct ledger_msg *m, struct buf *out)
 	wire_put_u64(out, t->applied);
 	wire_put_i64(out, t->stamp_us);
 	wire_put_u8(out, t->gate);
-	if (m->version == LEDGER_VERSION_OLDEST)
+	if (m->version == LEDGER_VERSION_OPENING)
 		return;
 	wire_put_u64(out, t->number);
 	wire_put_u16(out, (uint16_t)t->n_answers);
@@ -332,7 +330,7 @@ static int fetch_in(struct wire *w, struct ledger_msg *m)
 	m->fetch.from = wire_u64(w);
 	m->fetch.snapshot = wire_u64(w);
 	m->fetch.at = wire_u32(w);
-	m->fetch.whole = m->version > LEDGER_VERSION_OLDEST && wire_u8(w) != 0;
+	m->fetch.whole = m->version > LEDGER_VERSION_OPENING && wire_u8(w) != 0;
 	return m->fetch.from > 0 && number_sound(m->fetch.from) ? 0 : -EBADMSG;
 }
 
@@ -342,7 +340,7 @@ static void fetch_out(const struct ledger_msg *m, struct buf *out)
 	wire_put_u64(out, m->fetch.from);
 	wire_put_u64(out, m->fetch.snapshot);
 	wire_put_u32(out, m->fetch.at);
-	if (m->version > LEDGER_VERSION_OLDEST)
+	if (m->version > LEDGER_VERSION_OPENING)
 		wire_put_u8(out, m->fetch.whole);
 }
 
@@ -485,11 +483,11 @@ static const struct row {
 	/* clang-format on */
 };
 
-/* A STATE is for all to read who can follow at all: in the oldest version. */
+/* Agents of every version must read a STATE, so it keeps the opening form. */
 static bool version_fits(uint8_t version, uint8_t type)
 {
-	return type == MSG_STATE ? version == LEDGER_VERSION_OLDEST
-				 : version >= LEDGER_VERSION_OLDEST && version <= LEDGER_VERSION;
+	return type == MSG_STATE ? version == LEDGER_VERSION_OPENING
+				 : version >= LEDGER_VERSION_OPENING && version <= LEDGER_VERSION;
 }
 
 int ledger_msg_in(const void *data, size_t len, struct ledger_msg *ret)
@@ -507,6 +505,8 @@ int ledger_msg_in(const void *data, size_t len, struct ledger_msg *ret)
 	ret->view = wire_u64(&w);
 	ret->round = wire_u64(&w);
 	ret->term = wire_u64(&w);
+	if (ret->type == MSG_STATE && !(ret->term & SPEAKS_MARK))
+		return -EPROTONOSUPPORT;
 	if (!number_sound(ret->round) || !number_sound(ret->term) ||
 	    (ret->type == MSG_STATE && speaks_in(ret->term, &ret->state) < 0) ||
 	    rows[type].in(&w, ret) < 0)
@@ -518,7 +518,7 @@ void ledger_msg_out(const struct ledger_msg *m, struct buf *out)
 {
 	bool state = m->type == MSG_STATE;
 
-	wire_put_u8(out, state ? LEDGER_VERSION_OLDEST : m->version);
+	wire_put_u8(out, state ? LEDGER_VERSION_OPENING : m->version);
 	wire_put_u8(out, (uint8_t)m->type);
 	wire_put_u64(out, m->view);
 	wire_put_u64(out, m->round);

@@ -33,7 +33,7 @@ enum ledger_msg_type {
 
 /*
  * Which versions the sender of a STATE speaks (see ledger_version.c), and what its state says that all speak: nobody below
- * that takes part. Version 3 says nothing of it: { 3, 3, 0 }.
+ * that takes part.
  */
 struct msg_speaks {
 	uint8_t oldest, newest, level;
@@ -75,7 +75,7 @@ struct msg_tick {
 	uint64_t applied;
 	int64_t stamp_us;
 	bool gate;			/* the sender's gate is open: it may lead */
-	uint64_t number;		/* counts the sender's ticks, from 1; 0: version 3 */
+	uint64_t number;		/* counts the sender's ticks, from 1; 0: the opening form */
 	/* of each member the last tick that the sender has heard in this term; sorted by node */
 	struct msg_answer {
 		uint32_t node;
@@ -93,7 +93,7 @@ struct msg_fetch {
 	/* of the snapshot at this index (0: none) there are so many bytes already */
 	uint64_t snapshot;
 	uint32_t at;
-	/* not entries: a snapshot that is not older than @from; never in version 3 */
+	/* not entries: a snapshot that is not older than @from; never in the opening form */
 	bool whole;
 };
 
@@ -137,7 +137,7 @@ struct msg_snapshot {
 /* A decoded message. Pointers are into the bytes that it was decoded from. */
 struct ledger_msg {
 	enum ledger_msg_type type;
-	uint8_t version;		/* that it is written in; STATE: always the oldest one */
+	uint8_t version;		/* that it is written in; STATE: always the opening form */
 	uint64_t view;			/* digest of the view it was sent in */
 	uint64_t round, term;
 	union {

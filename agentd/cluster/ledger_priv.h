@@ -487,7 +487,7 @@ void version_strange(struct ledger *l, struct step *s, struct member *from, uint
 bool version_alarm_stands(const struct member *m);
 /* That all voters and all members here speak; 0: not all are here. */
 uint8_t version_all(const struct ledger *l);
-bool version_settled(const struct ledger *l);			/* all speak this version, for good */
+bool version_settled(const struct ledger *l);			/* the cluster has a level */
 uint32_t version_kept_by(const struct ledger *l);		/* below ours; 0: by nobody */
 
 /* ledger_answer.c: which ticks of ours were heard (rule L14). */

@@ -13,8 +13,8 @@ static struct msg_command command_of(const struct ledger *l, const struct propos
 }
 
 /*
- * One message (of version 3: of the first) of all from @at on that are not sent in this term, in the order of the nonces, as
- * far as they fit. Returns the place of the first that did not.
+ * Sends one message with the proposals from @at on that are unsent in this term, as many as fit: the
+ * opening form holds only one. Returns the place of the first proposal that did not fit.
  */
 static struct proposal **say_commands(struct ledger *l, struct step *s, struct proposal **at)
 {
@@ -29,7 +29,7 @@ static struct proposal **say_commands(struct ledger *l, struct step *s, struct p
 		if ((*at)->sent_term == l->view.number)
 			continue;
 		ledger_command_out(&c, &bytes);
-		if (first > 0 && (l->version.spoken == LEDGER_VERSION_OLDEST || bytes.len > LEDGER_COMMANDS_ROOM)) {
+		if (first > 0 && (l->version.spoken == LEDGER_VERSION_OPENING || bytes.len > LEDGER_COMMANDS_ROOM)) {
 			bytes.len = before;
 			break;
 		}
@@ -65,7 +65,7 @@ void propose_flush(struct ledger *l, struct step *s)
 		l->propose.unsent = false;
 		return;
 	}
-	while (*l->propose.fresh && (l->propose.under_way == 0 || l->version.spoken == LEDGER_VERSION_OLDEST))
+	while (*l->propose.fresh && (l->propose.under_way == 0 || l->version.spoken == LEDGER_VERSION_OPENING))
 		l->propose.fresh = say_commands(l, s, l->propose.fresh);
 }
 

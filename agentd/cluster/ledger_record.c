@@ -200,7 +200,7 @@ void ledger_open_out(const struct ledger_open *o, struct buf *out)
 	wire_put_u16(out, (uint16_t)o->n_nodes);
 	for (size_t i = 0; i < o->n_nodes; i++)
 		wire_put_u32(out, o->nodes[i]);
-	/* What follows is there only when it says something: so version 3 can read what it has to. */
+	/* Version 4 leaves the following fields out when they are empty. */
 	if (o->closed_s > 0 || o->n_proven > 0)
 		wire_put_u32(out, o->closed_s);
 	if (o->n_proven > 0)

@@ -2,8 +2,9 @@
  * Which version of the messages is spoken: agents of this version and of the one before work
  * together, so that a cluster can be updated one agent at a time.
  *
- * Every STATE says what its sender speaks; a STATE itself stays as the oldest version wrote it. Before all members have
- * spoken nobody knows what the rest can, so the oldest one is spoken; then the newest that all can. All of it is
+ * Every STATE says what its sender speaks; a STATE itself keeps the opening form (ledger.h). Until all members have
+ * spoken, the agents use the cluster's level, or the opening form if no STATE names a level; then the
+ * newest version that all members know. All of it is
  * judged from the STATEs of the round, in their order, so by all members alike.
  *
  * When all voters and all members speak a later one, the leader has that committed (the level, see
@@ -20,7 +21,7 @@ struct msg_speaks version_speaks(const struct ledger *l)
 
 void version_round(struct ledger *l)
 {
-	l->version.spoken = LEDGER_VERSION_OLDEST;
+	l->version.spoken = LEDGER_VERSION_OPENING;
 }
 
 bool version_counts(const struct ledger *l, const struct member *from, const struct ledger_msg *m)
@@ -31,7 +32,7 @@ bool version_counts(const struct ledger *l, const struct member *from, const str
 /* What the state of the cluster says, as far as anybody here has said it. */
 static uint8_t highest_level(const struct ledger *l)
 {
-	uint8_t level = LEDGER_VERSION_OLDEST;
+	uint8_t level = LEDGER_VERSION_OPENING;
 
 	for (size_t i = 0; i < l->members.n; i++) {
 		const struct member *m = &l->members.v[i];
@@ -87,8 +88,6 @@ void version_review(struct ledger *l, struct step *s)
 {
 	uint8_t level = highest_level(l);
 
-	if (l->conf.version == LEDGER_VERSION_OLDEST)
-		return;
 	for (size_t i = 0; i < l->members.n; i++) {
 		struct member *m = &l->members.v[i];
 
@@ -143,9 +142,13 @@ uint32_t version_kept_by(const struct ledger *l)
 	return 0;
 }
 
+/*
+ * A new cluster has no level until its first `level` command is applied, and its snapshots lack the
+ * fields of level 4 until then. So arbiters, pairs and forced terms wait, as they do in version 4.
+ */
 bool version_settled(const struct ledger *l)
 {
-	return l->version.level > LEDGER_VERSION_OLDEST;
+	return l->version.level >= LEDGER_VERSION_OLDEST;
 }
 
 void ledger_set_level(struct ledger *l, uint8_t version)

@@ -80,7 +80,7 @@ static bool raise_level(struct engine *e)
 	struct err err;
 
 	ledger_status(e->ledger, env_now(&e->parts.env), &s);
-	if (s.version_all <= LEDGER_VERSION_OLDEST || s.version_all <= m->level || !m->cluster[0])
+	if (s.version_all <= m->level || !m->cluster[0])
 		return false;
 	c.level = s.version_all;
 	id = engine_propose(e, &c, &err);

@@ -400,6 +400,7 @@ void model_level4_out(const struct model *m, struct buf *out)
 	old_long_list_out(&l->events, m, out);
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		records_out(l, m, &kinds[i], out);
+	/* Version 4 writes no second parts before a new cluster has its first level. */
 	if (m->level >= 4)
 		more_out(l, m, out);
 }

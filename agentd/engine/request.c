@@ -118,7 +118,7 @@ static int cannot_ask(struct engine *e, struct err *ret_err)
 	engine_status(e, &s);
 	if (!s.current)
 		return err_set(ret_err, -EAGAIN, "%s", s.why_not);
-	if (s.ledger.version == LEDGER_VERSION_OLDEST)
+	if (s.ledger.version == LEDGER_VERSION_OPENING)
 		return err_set(ret_err, -EAGAIN, "the agent of %s is older, or was not heard yet, so that none can answer: update it, or ask without this",
 			       model_node_name(engine_model(e), s.ledger.version_by));
 	return 0;

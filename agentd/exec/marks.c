@@ -46,6 +46,7 @@ static void complain(struct marking *m, const struct pool *p, const struct stora
 	struct command c = { .kind = CMD_NOTE };
 	_cleanup_(buf_free) struct buf text = { 0 };
 
+	/* A new cluster refuses this report until it has its first level. */
 	if (!strcmp(m->told, found->identity) || x->conf.model->level < 4)
 		return;
 	STRCPY(m->told, found->identity);

@@ -53,7 +53,7 @@ static void moves_on(void *ctx, const struct storage_progress *p)
 		mem_freep(&j->places[j->parts]);
 		j->places[j->parts] = mem_strdup(p->place);
 	}
-	if (j->dropped || j->x->conf.model->level < 4 || !p->per_cent || p->per_cent > 99 ||
+	if (j->dropped || !p->per_cent || p->per_cent > 99 ||
 	    (j->told.us && mono_diff_us(env_now(env), j->told) < PROGRESS_US))
 		return;
 	j->told = env_now(env);

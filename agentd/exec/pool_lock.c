@@ -58,12 +58,6 @@ static bool is_shared(const struct lock *l)
 	return l->generation != r->holder.epoch || !r->next.node;
 }
 
-/* Agents so old know no locks; neither do pools that need them. */
-static bool is_before_locks(const struct exec *x)
-{
-	return x->conf.model->level < 4;
-}
-
 static void told(void *arg, const struct err *err, uint64_t index);
 
 static void order(struct lock *l, struct command *c)
@@ -81,7 +75,7 @@ static void ask(struct lock *l)
 	const struct pool *p = model_pool(l->x->conf.model, l->pool);
 	const struct owner life = me(l->x);
 
-	if (l->asked || !p || is_before_locks(l->x) || !exec_may_run(l->x))
+	if (l->asked || !p || !exec_may_run(l->x))
 		return;
 	if (is_ours(l)) {
 		if (!l->users && (!l->waiting.n || !is_shared(l)))
@@ -115,7 +109,7 @@ static bool can_serve(const struct lock *l)
 {
 	if (!l->waiting.n || l->asked || !exec_may_run(l->x))
 		return false;
-	return is_before_locks(l->x) || !record_of(l) || (is_ours(l) && is_shared(l));
+	return !record_of(l) || (is_ours(l) && is_shared(l));
 }
 
 /* Those who wait now. Each may do anything with its lock at once, also give it back: then another node may have its turn. */
@@ -131,7 +125,7 @@ static void serve(void *arg)
 		refuse_all(l);
 		return;
 	}
-	l->generation = is_before_locks(l->x) ? 0 : record_of(l)->holder.epoch;
+	l->generation = record_of(l)->holder.epoch;
 	while (n-- > 0 && l->waiting.n && !l->asked) {
 		struct taker t = first_of(l);
 
@@ -191,7 +185,7 @@ static bool lock_holds(void *ctx, const char *pool, uint64_t generation)
 
 	if (!p || !exec_may_run(x))
 		return false;
-	return generation ? exec_is_me(x, &p->lock.holder) && p->lock.holder.epoch == generation : is_before_locks(x);
+	return exec_is_me(x, &p->lock.holder) && p->lock.holder.epoch == generation;
 }
 
 /* Of whatever generation: its tools may have written up to now, so what is held here is not given back before. */

@@ -58,6 +58,7 @@ static void measure_all(void *ctx)
 	const struct pool *p;
 
 	env_timer(&x->conf.env, &x->measure, MEASURE_US, measure_all, x);
+	/* A new cluster refuses this report until it has its first level. */
 	/* One that hangs is not asked again. */
 	if (x->conf.model->level < 4 || x->measurings.n || !exec_may_run(x) || !space_is_ours(x))
 		return;

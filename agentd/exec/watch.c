@@ -48,6 +48,7 @@ static void watched(void *ctx, const struct err *err, const struct storage_findi
 	struct watching *w = ctx;
 
 	w->busy = false;
+	/* A new cluster refuses this report until it has its first level. */
 	if (err->code || w->x->conf.model->level < 4)
 		return;
 	for (size_t i = 0; i < n; i++)

@@ -67,6 +67,7 @@ static int check_fits(const struct model *m, const struct guest *g, const struct
 /* It is not started by itself at once, or at all: the cluster may be disarmed. */
 static bool awaits_a_word(const struct model *m, const struct guest *g)
 {
+	/* A cluster's first entries have no level, and must apply as in version 4. */
 	return g->state == GUEST_HELD || (g->state == GUEST_RECOVERING && m->level >= 4);
 }
 

@@ -61,6 +61,7 @@ void fence_give_back(struct model *m)
 			continue;
 		give_back(m, n);
 		/* A person's order would wait for them, and strike when they are back. */
+		/* A cluster's first entries have no level, and must apply as in version 4. */
 		if (n->fence_wanted && m->level >= 4 && !apply_other_is_here(m, n)) {
 			n->fence_wanted = false;
 			node_note(m, n, "is not fenced after all: no other node is here to do it");

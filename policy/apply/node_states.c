@@ -105,6 +105,7 @@ static void begin_life(struct model *m, struct node *n, const struct id *incarna
 				"came back in a new life: the one before is over");
 	if (another)
 		n->shutdown = SHUTDOWN_NOT;
+	/* A cluster's first entries have no level, and must apply as in version 4. */
 	if (m->level >= 4 && !id_equal(&n->incarnation, incarnation))
 		n->born = m->index;
 	n->incarnation = *incarnation;

@@ -217,47 +217,19 @@ static struct world *old_cluster(uint64_t seed, uint32_t n_nodes, uint8_t versio
 	return w;
 }
 
-/*
- * With an older agent among them nothing is compared and nobody reads with --current, and it is said why; what the older one
- * could not apply is not proposed. When all are updated the level rises by itself, once, and all of it is there.
- */
-static void test_rolling_update(void **state)
-{
-	struct world *w = old_cluster(9, 3, LEDGER_VERSION_OLDEST);
-	uint64_t ticket;
-	struct err err;
-
-	(void)state;
-	for (uint32_t n = 3; n >= 1; n--) {
-		assert_int_equal(engine_model(world_engine(w, 1))->level, 0);
-		assert_int_equal(compare(w, 3, &err), -EINVAL);
-		assert_non_null(strstr(err.text, "updated"));
-		assert_int_equal(engine_ask(world_engine(w, 3), &ticket, &err), -EAGAIN);
-		if (n == 1)
-			assert_non_null(strstr(err.text, "the agent of n1 is older"));
-		update(w, n);
-	}
-	for (uint32_t n = 1; n <= 3; n++)
-		assert_int_equal(engine_model(world_engine(w, n))->level, LEDGER_VERSION);
-	assert_int_equal(times(world_story(w), "older ones take no part any more"), 1);
-	assert_int_equal(compare(w, 3, &err), 0);
-	assert_int_equal(engine_ask(world_engine(w, 3), &ticket, &err), 0);
-	assert_equal(w);
-	assert_null(world_broken(w));
-	world_free(w);
-}
-
 /* From level 4, the first that was released: what came with level 5 waits for the last update, and all else goes on. */
 static void test_update_of_a_release(void **state)
 {
 	struct world *w = old_cluster(13, 3, 4);
 	struct command away = { .kind = CMD_NODE_AWAY, .node = 2, .size = 30 };
+	uint64_t ticket;
 	struct err err;
 
 	(void)state;
 	world_run(w, S);
 	for (uint32_t n = 3; n >= 1; n--) {
 		assert_int_equal(engine_model(world_engine(w, 1))->level, 4);
+		assert_int_equal(engine_ask(world_engine(w, 3), &ticket, &err), 0);
 		assert_int_equal(compare(w, 3, &err), 0);
 		away.incarnation = model_node(engine_model(world_engine(w, 3)), 2)->incarnation;
 		assert_int_equal(world_order(w, 3, &away, &err), -EINVAL);
@@ -266,6 +238,8 @@ static void test_update_of_a_release(void **state)
 	}
 	away.incarnation = model_node(engine_model(world_engine(w, 3)), 2)->incarnation;
 	assert_int_equal(world_order(w, 3, &away, &err), 0);
+	/* The level has risen once to 4 and once to 5. */
+	assert_int_equal(times(world_story(w), "older ones take no part any more"), 2);
 	for (uint32_t n = 1; n <= 3; n++) {
 		assert_int_equal(engine_model(world_engine(w, n))->level, 5);
 		assert_true(model_node(engine_model(world_engine(w, n)), 2)->away_until_us > 0);
@@ -283,12 +257,13 @@ static void test_too_old(void **state)
 	(void)state;
 	world_set_version(w, 2, LEDGER_VERSION_OLDEST);
 	world_agent_kill(w, 2);
+	world_disk_damage(w, 2);	/* an agent of version 4 does not start on a store of level 5 */
 	world_agent_start(w, 2);
 	world_run(w, 5 * S);
 	assert_true(status_of(w, 1).current);
 	assert_true(status_of(w, 3).current);
 	assert_false(status_of(w, 2).current);
-	assert_non_null(strstr(engine_alarm(world_engine(w, 1), 0), "agent of node 2 speaks version 3"));
+	assert_non_null(strstr(engine_alarm(world_engine(w, 1), 0), "agent of node 2 speaks version 4"));
 	update(w, 2);
 	assert_true(cluster_all_current(w, 30 * S));
 	assert_null(engine_alarm(world_engine(w, 1), 0));
@@ -327,7 +302,6 @@ int main(void)
 		cmocka_unit_test(test_compared),
 		cmocka_unit_test(test_read),
 		cmocka_unit_test(test_read_when_cut_off),
-		cmocka_unit_test(test_rolling_update),
 		cmocka_unit_test(test_update_of_a_release),
 		cmocka_unit_test(test_too_old),
 		cmocka_unit_test(test_from_the_future),

@@ -182,7 +182,7 @@ static void test_not_while_fetching(void **state)
 	world_free(w);
 }
 
-/* Older agents tell no numbers: nothing is ever answered. */
+/* Agents of the oldest version answer too. */
 static void test_older_agents(void **state)
 {
 	struct world *w = world_cluster_of(8, 3, 0, LEDGER_VERSION_OLDEST);
@@ -190,7 +190,7 @@ static void test_older_agents(void **state)
 
 	(void)state;
 	world_run(w, 5 * US_PER_S);
-	assert_false(answered(w, 1, question));
+	assert_true(answered(w, 1, question));
 	world_free(w);
 }
 

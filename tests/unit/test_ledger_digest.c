@@ -396,7 +396,7 @@ static void test_view_changes_meanwhile(void **state)
 	world_free(w);
 }
 
-/* With an agent that tells no digests nothing is compared, and nobody is blamed. */
+/* Older agents notice that an updated node differs, and repair it. */
 static void test_older_agents(void **state)
 {
 	struct world *w = world_cluster_of(12, 3, 0, LEDGER_VERSION_OLDEST);
@@ -410,8 +410,8 @@ static void test_older_agents(void **state)
 	until_compared(w);
 	world_run(w, 5 * US_PER_S);
 	assert_false(differs(w, 1));
-	assert_false(ledger_digest_wanted(ledger_of(w, 1), world_status(w, 1).term));
-	assert_int_equal(w->alarms, 0);
+	assert_true(ledger_of(w, 1)->repair.upto > 0);
+	assert_true(w->alarms > 0);
 	world_free(w);
 }
 

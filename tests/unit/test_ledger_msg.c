@@ -176,8 +176,6 @@ static struct ledger_msg sample_in(enum ledger_msg_type type, uint8_t version)
 	struct ledger_msg m = sample(type);
 
 	m.version = version;
-	if (type == MSG_STATE && version == LEDGER_VERSION_OLDEST)
-		m.state.speaks = (struct msg_speaks){ version, version, 0 };
 	return m;
 }
 
@@ -186,13 +184,11 @@ static void test_round_trip(void **state)
 {
 	(void)state;
 	for (int i = 0; i < 2 * MSG_MAX; i++) {
-		struct ledger_msg m = sample_in((enum ledger_msg_type)(i / 2), i % 2 ? LEDGER_VERSION : LEDGER_VERSION_OLDEST), back;
+		struct ledger_msg m = sample_in((enum ledger_msg_type)(i / 2), i % 2 ? LEDGER_VERSION : LEDGER_VERSION_OPENING), back;
 		_cleanup_(buf_free) struct buf once = { 0 }, twice = { 0 };
 
 		ledger_msg_out(&m, &once);
 		assert_int_equal(ledger_msg_in(once.data, once.len, &back), 0);
-		if (m.type == MSG_STATE)
-			back.term = m.version == LEDGER_VERSION_OLDEST ? m.term : 0;
 		ledger_msg_out(&back, &twice);
 		assert_int_equal(once.len, twice.len);
 		assert_memory_equal(once.data, twice.data, once.len);
@@ -210,47 +206,47 @@ static uint64_t hash(const void *data, size_t len)
 }
 
 /*
- * The bytes are those that agents of version 3 wrote and read, to the letter. These sums were made by such an agent: never
- * change them while that version is spoken.
+ * Agents of version 4 write exactly these bytes, in the opening form and in their own. The released
+ * codec made the sums: never change them while version 4 is spoken.
  */
-static void test_version_3(void **state)
+static void test_version_4(void **state)
 {
-	static const uint64_t sums[MSG_MAX] = {
-		UINT64_C(0x37be3e2028ea4ad6), UINT64_C(0x69b7c0250c66c403), UINT64_C(0xe283e2ce19a2ac1a), UINT64_C(0x81040556fcc96b6d),
-		UINT64_C(0x983f5dd92526443d), UINT64_C(0x58000cb2b490e597), UINT64_C(0x9157b2a27a54623b), UINT64_C(0xd3b1747977c33a69),
-		UINT64_C(0xd9318ce891889311), UINT64_C(0xe99b1c2b4d9cebbd),
+	static const uint64_t sums[2][MSG_MAX] = {
+		{ 0xe915ab33614b89f5, 0x69b7c0250c66c403, 0xe283e2ce19a2ac1a, 0x81040556fcc96b6d,
+		  0x983f5dd92526443d, 0x58000cb2b490e597, 0x9157b2a27a54623b, 0xd3b1747977c33a69,
+		  0xd9318ce891889311, 0xe99b1c2b4d9cebbd, 0xcca836625a5069b8 },
+		{ 0xe915ab33614b89f5, 0x2917bd256a2a76bc, 0x3022e4def7962bb9, 0xef0c93deb0dc4416,
+		  0xfa984f5e3a04a46a, 0x36c402ddc55db045, 0x0f73403d433b414b, 0x168a8a18fb992cb2,
+		  0x51cbffe5a7475e32, 0xc94164a0cc3b5e6e, 0xfa240dbe67c323e1 },
 	};
 
 	(void)state;
-	for (int type = 0; type <= MSG_SNAPSHOT; type++) {	/* those after it came later */
-		struct ledger_msg m = sample_in((enum ledger_msg_type)type, 3);
-		_cleanup_(buf_free) struct buf b = { 0 };
+	for (int own = 0; own <= 1; own++) {
+		for (enum ledger_msg_type type = 0; type <= MSG_PROOF; type++) {
+			struct ledger_msg m = sample_in(type, own ? 4 : LEDGER_VERSION_OPENING);
+			_cleanup_(buf_free) struct buf b = { 0 };
 
-		ledger_msg_out(&m, &b);
-		assert_int_equal(hash(b.data, b.len), sums[type]);
+			ledger_msg_out(&m, &b);
+			assert_int_equal(hash(b.data, b.len), sums[own][type]);
+		}
 	}
 }
 
-/* A STATE of this version is one of version 3 but for the term, at which version 3 does not look. */
+/* A STATE of version 4 is read. A STATE that names no versions is refused as too old. */
 static void test_state_for_all(void **state)
 {
-	struct ledger_msg old = sample_in(MSG_STATE, 3), new = sample(MSG_STATE), back;
-	_cleanup_(buf_free) struct buf a = { 0 }, b = { 0 };
+	struct ledger_msg m = sample(MSG_STATE), back;
+	_cleanup_(buf_free) struct buf b = { 0 };
 
 	(void)state;
-	ledger_msg_out(&old, &a);
-	ledger_msg_out(&new, &b);
-	assert_int_equal(a.len, b.len);
-	memset(a.data + 18, 0, 8);
+	ledger_msg_out(&m, &b);
 	assert_int_equal(ledger_msg_in(b.data, b.len, &back), 0);
 	assert_int_equal(back.state.speaks.oldest, 3);
 	assert_int_equal(back.state.speaks.newest, 4);
 	assert_int_equal(back.state.speaks.level, 4);
 	memset(b.data + 18, 0, 8);
-	assert_memory_equal(a.data, b.data, a.len);
-	assert_int_equal(ledger_msg_in(a.data, a.len, &back), 0);
-	assert_int_equal(back.state.speaks.newest, 3);
-	assert_int_equal(back.state.speaks.level, 0);
+	assert_int_equal(ledger_msg_in(b.data, b.len, &back), -EPROTONOSUPPORT);
+	assert_int_equal(back.version, 3);
 }
 
 /* Versions before and after those that are spoken: told apart from damage, so that somebody can be told. */
@@ -408,6 +404,7 @@ static void test_absurd(void **state)
 	REFUSED(MSG_STATE, m.state.speaks.oldest = 2);
 	REFUSED(MSG_STATE, m.state.speaks.oldest = 5);
 	REFUSED(MSG_STATE, m.state.speaks.level = 5);
+	REFUSED(MSG_STATE, m.state.speaks.newest = m.state.speaks.level = 3);
 	REFUSED(MSG_ACK, m.ack.index = UINT64_MAX);
 	REFUSED(MSG_FETCH, m.fetch.from = 0);
 	REFUSED(MSG_SNAPSHOT, m.snapshot.from = 0);
@@ -534,7 +531,7 @@ static void test_several_commands(void **state)
 	assert_int_equal(decode_several(ENTRY_VOTERS, 0, ENTRY_COMMAND, 0, &back, &bad), 0);
 }
 
-/* How long there was no term stands behind what version 3 knows of an OPEN, and only when it says something. */
+/* How long there was no term stands behind the nodes of an OPEN, and only when it says something. */
 static void test_open_tells_how_long_there_was_none(void **state)
 {
 	struct ledger_open o = an_open(), back;
@@ -591,8 +588,8 @@ int main(void)
 		cmocka_unit_test(test_cut_anywhere), cmocka_unit_test(test_damaged),
 		cmocka_unit_test(test_random),       cmocka_unit_test(test_absurd),
 		cmocka_unit_test(test_largest),	     cmocka_unit_test(test_several_commands),
-		cmocka_unit_test(test_open_tells_how_long_there_was_none),      cmocka_unit_test(test_version_3),
-		cmocka_unit_test(test_arbiter),      cmocka_unit_test(test_version_3),
+		cmocka_unit_test(test_open_tells_how_long_there_was_none),      cmocka_unit_test(test_version_4),
+		cmocka_unit_test(test_arbiter),      cmocka_unit_test(test_version_4),
 		cmocka_unit_test(test_too_many_answers),
 		cmocka_unit_test(test_state_for_all), cmocka_unit_test(test_other_versions),
 	};

@@ -18,7 +18,7 @@ static void update(struct world *w, uint32_t id)
 	world_until_caught_up(w, THREE, 30 * US_PER_S);
 }
 
-/* Messages on the wire since tapping began that are not in @version; STATEs are always in the oldest. */
+/* Messages on the wire since tapping began that are not in @version; STATEs are always in the opening form. */
 static size_t in_another(struct world *w, uint8_t version)
 {
 	size_t n = 0;
@@ -125,9 +125,10 @@ static void test_too_old(void **state)
 	for (uint32_t id = 1; id <= 2; id++) {
 		assert_true(world_status(w, id).open && world_status(w, id).caught_up);
 		assert_int_equal(spoken(w, id), LEDGER_VERSION);
-		assert_non_null(strstr(ledger_alarm_standing(ledger_of(w, id), 0), "speaks version 3"));
+		assert_non_null(strstr(ledger_alarm_standing(ledger_of(w, id), 0), "speaks version 4"));
 	}
-	assert_false(world_status(w, 3).open);
+	assert_false(world_status(w, 3).caught_up);
+	assert_non_null(strstr(ledger_alarm_standing(ledger_of(w, 3), 0), "speaks version 4"));
 	assert_int_equal(world_propose(w, 1, 10), 0);
 	world_run(w, US_PER_S);
 	assert_int_equal(world_status(w, 2).waiting, 0);
@@ -242,6 +243,29 @@ static void test_tomorrow(void **state)
 	}
 }
 
+/*
+ * While a member of a cluster without a level has not spoken, agents of version 4 count only messages
+ * in the opening form. So this version has to work in that form too.
+ */
+static void test_opening_form(void **state)
+{
+	struct world *w = world_cluster(12, 3);
+	uint64_t committed;
+
+	(void)state;
+	world_node(w, 3)->hold_wire = true;
+	world_ring(w, THREE, false);
+	world_run(w, 2 * US_PER_S);
+	committed = world_status(w, 2).committed;
+	tap(w);
+	for (int i = 0; i < 3; i++)
+		assert_int_equal(world_propose(w, 1, 20), 0);
+	world_run(w, US_PER_S);
+	assert_int_equal(world_status(w, 2).committed, committed + 3);
+	assert_int_equal(in_another(w, LEDGER_VERSION_OPENING), 0);
+	world_free(w);
+}
+
 /* This agent is the one that is too old: it says so, and is quiet. */
 static void test_left_behind(void **state)
 {
@@ -279,6 +303,7 @@ int main(void)
 		cmocka_unit_test(test_unknown_versions),
 		cmocka_unit_test(test_newer_than_spoken),
 		cmocka_unit_test(test_tomorrow),
+		cmocka_unit_test(test_opening_form),
 		cmocka_unit_test(test_left_behind),
 	};
 

@@ -27,12 +27,12 @@ bool script_tight(uint64_t seed)
 
 bool script_ruled(uint64_t seed)
 {
-	return seed % 3 == 2 && !script_version(seed);
+	return seed % 3 == 2;
 }
 
 bool script_shares(uint64_t seed)
 {
-	return seed % 4 == 1 && !script_version(seed);
+	return seed % 4 == 1;
 }
 
 void script_free(struct script *s)

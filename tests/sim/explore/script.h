@@ -11,7 +11,7 @@
  *	nodes 3
  *	guests 4
  *	log 20
- *	version 3
+ *	version 4
  *	tight 1
  *	shares 1
  *	0.000 crash n1
@@ -31,7 +31,7 @@ uint8_t script_version(uint64_t seed);
 
 /* Whether a seed's guests must share what room there is. */
 bool script_tight(uint64_t seed);
-/* With policies: not where all agents have to be of the version that knows them, and not yet are. */
+/* The cluster has policies. */
 bool script_ruled(uint64_t seed);
 /* With a volume that guests share: likewise. */
 bool script_shares(uint64_t seed);

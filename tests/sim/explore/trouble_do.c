@@ -253,17 +253,11 @@ static bool all_stores_sound(const struct scene *s)
 	return true;
 }
 
-/* One of two that is left needs a person's word, which agents of an older version do not know. */
-static bool can_spare_one(const struct scene *s)
-{
-	return s->shape->nodes > 2 || engine_model(world_engine(s->w, 1))->level == LEDGER_VERSION;
-}
-
 static void do_damage(const struct scene *s)
 {
 	uint32_t n = arg(s, 0);
 
-	if (!world_all_current(s->w) || world_suspended(s->w, n) || !all_stores_sound(s) || !can_spare_one(s))
+	if (!world_all_current(s->w) || world_suspended(s->w, n) || !all_stores_sound(s))
 		return;
 	world_agent_kill(s->w, n);
 	/* Half of them know why they are blank, and ask by themselves to be let in. */
@@ -284,7 +278,7 @@ static void do_lie(const struct scene *s)
 		return;
 	world_disk_lie(s->w, n, arg(s, 1));
 	world_run(s->w, s->t->args[2] * US_PER_MS);
-	if (world_powered(s->w, n) && world_all_current(s->w) && can_spare_one(s))
+	if (world_powered(s->w, n) && world_all_current(s->w))
 		world_crash(s->w, n);
 	world_disk_lie(s->w, n, 0);
 }
