@@ -262,7 +262,7 @@ static bool start_all_waiting(struct quiet *q)
 			continue;
 		any = true;
 		if (g->state == GUEST_RECOVERING)
-			c.kind = CMD_GUEST_CLEAR;
+			c = (struct command){ .kind = CMD_GUEST_CLEAR };
 		STRCPY(c.name, g->name);
 		if (ask(q, &c) == -ENOTCONN)
 			break;
