@@ -9,7 +9,9 @@
 struct capacity_loss {
 	char text[MODEL_TEXT_MAX];	/* their names: "n2, n5", "rack r1" */
 	VEC(uint32_t) nodes;		/* ids, rising */
-	VEC(const struct guest *) down;	/* empty: it is survived */
+	VEC(const struct guest *) down;
+	bool no_majority;		/* then all guests of these nodes stay down */
+	bool no_disk;			/* some guests of @down have their disks on these nodes alone */
 };
 
 struct capacity {
@@ -24,6 +26,8 @@ struct capacity {
  * not survived are told.
  */
 void capacity_check(struct planner *p, const char *topology, uint32_t k, size_t max, struct capacity *ret);
+/* capacity_check asks for room alone, as a reserve does. This one also asks for the majority, and for disks that are lost with their nodes. */
+void capacity_foretell(struct planner *p, const char *topology, uint32_t k, size_t max, struct capacity *ret);
 void capacity_free(struct capacity *c);
 
 #endif

@@ -149,3 +149,5 @@ COMMAND(FENCE_TRIED, fence_tried, "fence-tried", 5, "node epoch trust size text"
 COMMAND(NODE_AWAY, node_away, "node-away", 5, "node incarnation size")
 /* executors; text: what the pool's place says that it is */
 COMMAND(POOL_KNOWN, pool_known, "pool-known", 5, "name text")
+/* executors; size: the site that the node finds under the pool's path, 0: none (policy/sites.h) */
+COMMAND(POOL_SEEN, pool_seen, "pool-seen", 5, "name node size")

@@ -6,6 +6,7 @@
 
 #include "base/err.h"
 #include "policy/ha.h"
+#include "policy/majority.h"
 
 /* What is assumed to happen at once: the orders in their order, then the loss of the nodes. */
 struct whatif {
@@ -58,6 +59,7 @@ struct foretold {
 	int64_t ends_us;		/* when all is at rest */
 	size_t refused;			/* orders of policy: always 0, or it has a fault */
 	bool at_rest;			/* false: it was not within FORETELL_HORIZON_US or FORETELL_ROUNDS */
+	struct majority majority;	/* after the loss; while it is missing no step is taken */
 	uint64_t sum;			/* of what is done, in which order, times aside: equal for equal plans */
 };
 

@@ -132,6 +132,12 @@ static void node_free(void *n)
 	free(n);
 }
 
+static void pool_free(void *p)
+{
+	record_clear(&pool_record, p);
+	free(p);
+}
+
 void volume_free(void *v)
 {
 	record_clear(&volume_record, v);
@@ -144,7 +150,7 @@ struct model *model_new(void)
 
 	m->guests = map_new(guest_free);
 	m->nodes = map_new(node_free);
-	m->pools = map_new(free);
+	m->pools = map_new(pool_free);
 	m->volumes = map_new(volume_free);
 	m->operations = map_new(free);
 	m->next_event = 1;

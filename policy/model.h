@@ -179,6 +179,7 @@ struct guest {
 	VEC(struct failure) failures;	/* the oldest first; of each node the newest 32 */
 	VEC(struct move_miss) misses;	/* by node; since level 5 */
 	uint32_t last_node;		/* where its last process ended: it may come back there (room.h); 0: not known; since level 5 */
+	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */
 	VEC(struct reason) reasons;	/* the newest last */
 };
 
@@ -357,6 +358,7 @@ struct volume {
 	 */
 	uint64_t shared;
 	VEC(struct snapshot) snapshots;	/* the newest last */
+	uint32_t site;			/* in which of its pool's sites it lies (sites.h); 0: not known; since level 5 */
 	uint32_t per_cent;		/* of what is being done to it */
 	struct volume_task *task;	/* owned; NULL: nothing beyond what @state says */
 };
@@ -371,6 +373,12 @@ struct pool_lock {
 	struct owner next;		/* who has it after that; its epoch is 0. Who else wants it asks when this place is free */
 };
 
+/* What one node finds under a pool's path (sites.h). */
+struct pool_sight {
+	uint32_t node;
+	uint32_t site;			/* 0: the pool is not there */
+};
+
 struct pool {
 	char name[MODEL_NAME_MAX];
 	uint64_t revision;
@@ -379,6 +387,7 @@ struct pool {
 	uint64_t total, free;		/* bytes of its place, as a node last told; 0: none has */
 	struct pool_lock lock;
 	char identity[128];		/* what its place itself says that it is (storage/backend.h); "": not told; since level 5 */
+	VEC(struct pool_sight) sights;	/* of the nodes that have looked; since level 5 */
 };
 
 enum op_kind {

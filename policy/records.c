@@ -106,6 +106,7 @@ static const struct field guest_rows[] = {
 	LIST(150, guest, facts, FACTS_MAX, fact_record, .show = show_facts),
 	LIST(151, guest, failures, FAILURES_MAX, failure_record, ALWAYS),
 	ROW(102, BOOL, guest, guest_agent, .since = 4),
+	ROW(160, U32, guest, home, .since = 5),
 	ROW(35, U32, guest, last_move.downtime_ms, ALWAYS),
 	ROW(33, U32, guest, last_move.from, ALWAYS),
 	ROW(37, U64, guest, last_move.index, ALWAYS),
@@ -214,6 +215,12 @@ const struct record_type node_record = RECORD(node, node_rows);
 
 /* ---- storage ---- */
 
+static const struct field sight_rows[] = {
+	ROW(1, U32, pool_sight, node, ALWAYS),
+	ROW(2, U32, pool_sight, site, ALWAYS),
+};
+static const struct record_type sight_record = RECORD(pool_sight, sight_rows);
+
 static const struct field pool_rows[] = {
 	TEXT(3, pool, backend, ALWAYS),
 	ROW(102, U64, pool, free),
@@ -228,6 +235,7 @@ static const struct field pool_rows[] = {
 	TEXT(1, pool, name, ALWAYS),
 	TEXT(4, pool, path, ALWAYS),
 	ROW(2, U64, pool, revision, ALWAYS),
+	LIST(151, pool, sights, MODEL_MEMBERS_MAX, sight_record, .since = 5),
 	ROW(101, U64, pool, total),
 };
 const struct record_type pool_record = RECORD(pool, pool_rows);
@@ -268,6 +276,7 @@ static const struct field volume_rows[] = {
 	TEXT(9, volume, reason, ALWAYS),
 	ROW(3, U64, volume, revision, ALWAYS),
 	ROW(105, U64, volume, shared),
+	ROW(153, U32, volume, site, .since = 5),
 	ROW(4, U64, volume, size, ALWAYS),
 	LIST(151, volume, snapshots, MODEL_SNAPSHOTS_MAX, snapshot_record),
 	ROW(102, BOOL, volume, sparse),

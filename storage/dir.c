@@ -218,10 +218,11 @@ static void finish_marks(struct job *j, struct err *err, const char *out, size_t
 	void *arg = j->arg;
 
 	for (const char *p = out; err->code == 0 && p < out + len; p += strlen(p) + 1) {
-		size_t n = strcspn(p, " ");
+		size_t n = strcspn(p, "@ "), blank = strcspn(p, " ");
 		struct storage_mark *m = vec_add(&marks);
 
-		if (!p[n] || n >= sizeof(m->identity) || STRCPY(m->where, p + n + 1) < 0)
+		m->site = n < blank ? (uint32_t)strtoul(p + n + 1, NULL, 16) : 0;
+		if (!p[blank] || n >= sizeof(m->identity) || STRCPY(m->where, p + blank + 1) < 0)
 			err_set(err, -EBADMSG, "mark %s: what is in a file " DIR_MARK " cannot be read", j->dir->path);
 		else
 			memcpy(m->identity, p, n);

@@ -214,7 +214,7 @@ static const char room[] = HEAD
 /*
  * "IDENTITY PATH" of each mark, with a zero byte behind it. $file: what a folder without a mark, or with the mark $name, gets. Several nodes may do that at
  * the same time: link does not replace, and a replacement is the same from all. Without $file, and with $name, that mark goes; a newer one that has come
- * meanwhile is put back.
+ * meanwhile is put back. With $file the answer is "IDENTITY@SITE PATH": the first node to mark a folder draws its site.
  *
  * Without either the marks of the folders above and below come too, as far as they are on the same file system: what is mounted there is
  * another disk, and its server may not answer. Links are not followed down, and the search ends after a while.
@@ -227,12 +227,17 @@ static const char identify[] = HEAD
 	"if [ -n \"$file\" ]; then\n"
 	"	umask 022\n"
 	"	trap 'rm -f -- \"$t\"' EXIT\n"
-	"	printf '%s\\n%s\\n' \"$file\" 'This folder is a pool of a Domus cluster: see domus-storage(7) before you remove this file.' >\"$t\" && sync -- \"$t\" || exit 1\n"
-	"	if is_mark \"$d/$m\" && [ -n \"$name\" ] && [ \"$(read_mark \"$d/$m\")\" = \"$name\" ]; then mv -fT -- \"$t\" \"$d/$m\" || exit 1\n"
-	"	else ln -T -- \"$t\" \"$d/$m\" 2>/dev/null || is_mark \"$d/$m\" || exit 42\n"
+	"	if ! is_mark \"$d/$m\"; then\n"
+	"		printf '%s\\n' \"$file\" 'This folder is a pool of a Domus cluster: see domus-storage(7) before you remove this file.' \\\n"
+	"			\"site $(cat /proc/sys/kernel/random/uuid)\" >\"$t\" && sync -- \"$t\" || exit 1\n"
+	"		ln -T -- \"$t\" \"$d/$m\" 2>/dev/null || is_mark \"$d/$m\" || exit 42\n"
+	"		sync -- \"$d\"\n"
+	"	elif [ -n \"$name\" ] && [ \"$(read_mark \"$d/$m\")\" = \"$name\" ]; then\n"
+	"		{ printf '%s\\n' \"$file\"; head -c 512 -- \"$d/$m\" | tail -n +2; } >\"$t\" && sync -- \"$t\" && mv -fT -- \"$t\" \"$d/$m\" || exit 1\n"
+	"		sync -- \"$d\"\n"
 	"	fi\n"
-	"	sync -- \"$d\"\n"
-	"	tell \"$d/$m\"\n"
+	"	read_mark \"$d/$m\"\n"
+	"	printf '@%s %s\\0' \"$(head -c 512 -- \"$d/$m\" | sed -n '3s/^site \\([0-9a-f]\\{8\\}\\).*/\\1/p')\" \"$d/$m\"\n"
 	"	exit 0\n"
 	"fi\n"
 	"if [ -n \"$name\" ]; then\n"

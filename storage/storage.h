@@ -149,6 +149,8 @@ typedef void storage_watch_fn(void *ctx, const struct err *err, const struct sto
 struct storage_mark {
 	char identity[STORAGE_IDENTITY_MAX]; /* "": it cannot be read */
 	char where[STORAGE_PATH_MAX];        /* that file; "": there is none */
+	/* Of storage_identify: equal on nodes that find this very folder or group. 0: that cannot be told. */
+	uint32_t site;
 };
 typedef void storage_marks_fn(void *ctx, const struct err *err, const struct storage_mark *marks, size_t n);
 

@@ -47,6 +47,11 @@ static void names_of(const struct capacity_loss *l, struct buf *out)
 		buf_printf(out, "%s%s", out->len ? ", " : "", (*g)->name);
 }
 
+static const char *what_is_missing(const struct capacity_loss *l)
+{
+	return l->no_majority ? "majority" : l->no_disk ? "disks" : "room";
+}
+
 static bool waits_for_person(const struct node *n)
 {
 	return !n->fence_agent[0] && !n->arbiter;
@@ -95,7 +100,7 @@ static json_t *unfenced_json(const struct model *m)
 
 static void show_capacity(struct cli *cli, const struct question *q, const struct capacity *c)
 {
-	static const char *const headers[] = { "WITHOUT", "GUESTS THAT FIND NO ROOM THEN", NULL };
+	static const char *const headers[] = { "WITHOUT", "WHAT IS MISSING", "GUESTS THAT STAY DOWN", NULL };
 	struct text_table t = text_table(headers);
 	const struct capacity_loss *l;
 
@@ -106,6 +111,7 @@ static void show_capacity(struct cli *cli, const struct question *q, const struc
 
 		names_of(l, &names);
 		text_cell(&t, l->text);
+		text_cell(&t, what_is_missing(l));
 		text_cell(&t, buf_cstr(&names));
 	}
 	if (c->fatal.n) {
@@ -122,7 +128,7 @@ static json_t *loss_json(const struct capacity_loss *l)
 
 	vec_each(g, &l->down)
 		json_array_append_new(down, json_string((*g)->name));
-	return json_pack("{s:s, s:o}", "without", l->text, "down", down);
+	return json_pack("{s:s, s:o, s:s}", "without", l->text, "down", down, "missing", what_is_missing(l));
 }
 
 static void print_json(struct cli *cli, const struct reply *stamp, const struct model *m, const struct question *q, const struct capacity *c)
@@ -155,7 +161,7 @@ static int run_capacity(struct cli *cli)
 		return rc;
 	}
 	p = planner_new(m, m->rules, m->time_us);
-	capacity_check(p, q.topology, q.losses, SHOWN_MAX, &c);
+	capacity_foretell(p, q.topology, q.losses, SHOWN_MAX, &c);
 	if (cli_flag(cli, OPT_JSON))
 		print_json(cli, &stamp, m, &q, &c);
 	else

@@ -214,6 +214,16 @@ static void add_count(struct buf *out, size_t n, const char *what, const char *r
 		buf_printf(out, "%s%zu %s%s%s", out->len ? "; " : "", n, what, n == 1 ? "" : "s", rest);
 }
 
+static void show_majority(struct cli *cli, const struct majority *v)
+{
+	if (!v->missing)
+		return;
+	fprintf(cli->io->out, "\nthe majority would be missing: %u of %u votes are needed, %u would be left\n", v->needed, v->voters, v->left);
+	if (v->left)
+		fputs("guests on the other nodes would run on, but no guest would be started, moved or stopped, and no node fenced,\n"
+		      "until enough nodes are back, or a person has seen that they are off and says: domus ledger force\n", cli->io->out);
+}
+
 static void show_foretold(struct cli *cli, const struct wish *w, const struct foretold *f)
 {
 	_cleanup_(buf_free) struct buf sum = { 0 };
@@ -230,6 +240,7 @@ static void show_foretold(struct cli *cli, const struct wish *w, const struct fo
 		buf_printf(&sum, "%sit would not come to rest within a day", sum.len ? "; " : "");
 	if (sum.len)
 		fprintf(cli->io->out, "\n%s\n", buf_cstr(&sum));
+	show_majority(cli, &f->majority);
 }
 
 static json_t *node_or_null(const struct model *m, uint32_t node)
@@ -266,8 +277,8 @@ static void print_json(struct cli *cli, const struct wish *w, const struct foret
 		json_array_append_new(steps, step_json(w->m, s));
 	vec_each(g, &f->guests)
 		json_array_append_new(guests, guest_json(w->m, g));
-	all = json_pack("{s:b, s:o, s:o, s:o}", "at_rest", (int)f->at_rest, "ends_ms", ms_or_null(f->ends_us), "steps", steps,
-			"guests", guests);
+	all = json_pack("{s:b, s:o, s:o, s:o, s:b}", "at_rest", (int)f->at_rest, "ends_ms", ms_or_null(f->ends_us), "steps", steps,
+			"guests", guests, "majority", (int)!f->majority.missing);
 	cli_print_json(cli, &w->stamp, all);
 	json_decref(all);
 }
@@ -298,6 +309,8 @@ static int tell(struct cli *cli, struct wish *w)
 
 	if (foretell(w->m, &ha_conf_default, w->m->time_us, &what, NULL, &f, &err) < 0)
 		return cli_error(cli, reply_exit_code(reply_code_of_errno(err.code)), "%s", err.text);
+	if (w->order.kind == CMD_NODE_SHUTDOWN)	/* once the host is off */
+		f.majority = majority_without(w->m, &w->order.node, 1);
 	if (cli_flag(cli, OPT_JSON))
 		print_json(cli, w, &f);
 	else
@@ -306,7 +319,7 @@ static int tell(struct cli *cli, struct wish *w)
 	foretold_free(&f);
 	if (cli_flag(cli, OPT_APPLY))
 		return apply(cli, w);
-	return left.down || left.stay ? EXIT_REFUSED : 0;
+	return left.down || left.stay || (w->lost.n && f.majority.missing) ? EXIT_REFUSED : 0;
 }
 
 /* ---- verbs ---- */

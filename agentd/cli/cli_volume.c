@@ -241,9 +241,22 @@ static void cell_bytes(struct text_table *t, int64_t bytes)
 	text_cell(t, buf_cstr(&text));
 }
 
+/* "n1,n2 | n3": the nodes between two bars share one folder or group. */
+static void cell_sites(struct text_table *t, const json_t *sites)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+	json_t *site, *node;
+	size_t i, k;
+
+	json_array_foreach(sites, i, site)
+		json_array_foreach(site, k, node)
+			buf_printf(&text, "%s%s", k ? "," : i ? " | " : "", json_string_value(node) ?: "");
+	text_cell(t, buf_cstr(&text));
+}
+
 static void show_pools(struct cli *cli, const json_t *list)
 {
-	static const char *const headers[] = { "POOL", "BACKEND", "PATH", "SIZE", "FREE", "PROMISED", NULL };
+	static const char *const headers[] = { "POOL", "BACKEND", "PATH", "SIZE", "FREE", "PROMISED", "SHARED BY", NULL };
 	struct text_table t = text_table(headers);
 	json_t *pool;
 	size_t i;
@@ -255,6 +268,7 @@ static void show_pools(struct cli *cli, const json_t *list)
 		cell_bytes(&t, cli_int(pool, "total"));
 		cell_bytes(&t, cli_int(pool, "total") ? cli_int(pool, "free") : 0);
 		cell_bytes(&t, cli_int(pool, "promised"));
+		cell_sites(&t, json_object_get(pool, "sites"));
 	}
 	if (i)
 		text_table_print(&t, cli->io->out);

@@ -2,6 +2,7 @@
  * Methods about pools and volumes. */
 #include "api_priv.h"
 
+#include "policy/sites.h"
 #include "base/mem.h"
 
 #include <string.h>
@@ -155,6 +156,39 @@ static void lock_json(struct jsonw *j, const struct model *m, const struct pool_
 	jsonw_object_end(j);
 }
 
+static void nodes_with(struct jsonw *j, const struct model *m, const struct pool *p, uint32_t site)
+{
+	struct map_iter it = { 0 };
+	const struct node *n;
+
+	jsonw_array(j);
+	while ((n = map_next(m->nodes, &it)))
+		if (sites_sight(p, n->id) && sites_sight(p, n->id)->site == site)
+			jsonw_str(j, n->name);
+	jsonw_array_end(j);
+}
+
+/* For each folder or group under the pool's path, the nodes that find it. */
+static void sites_json(struct jsonw *j, const struct model *m, const struct pool *p)
+{
+	struct map *listed = map_new(NULL);
+	struct map_iter it = { 0 };
+	struct node *n;
+
+	jsonw_key(j, "sites");
+	jsonw_array(j);
+	while ((n = map_next(m->nodes, &it))) {
+		const struct pool_sight *s = sites_sight(p, n->id);
+
+		if (!s || !s->site || map_get_u64(listed, s->site))
+			continue;
+		map_put_u64(listed, s->site, n);
+		nodes_with(j, m, p, s->site);
+	}
+	jsonw_array_end(j);
+	map_free(listed);
+}
+
 void api_pool_list(void *ctx, struct call *call)
 {
 	struct api *api = ctx;
@@ -170,9 +204,12 @@ void api_pool_list(void *ctx, struct call *call)
 		jsonw_kv_u64(j, "free", p->free);
 		if (p->lock.holder.node)
 			lock_json(j, m, &p->lock);
+		jsonw_key(j, "missing_on");
+		nodes_with(j, m, p, 0);
 		jsonw_kv_str(j, "name", p->name);
 		jsonw_kv_str(j, "path", p->path);
 		jsonw_kv_u64(j, "promised", promised(m, p));
+		sites_json(j, m, p);
 		jsonw_kv_u64(j, "total", p->total);
 		jsonw_object_end(j);
 	}

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Each pool's place gets a mark when this node opens it, so that the same place is known again under another name (place.h). */
+ * Each pool's place gets a mark when this node opens it, so that the same place is known again under another name (place.h).
+ * The node tells the ledger which site it has found there (policy/sites.h). */
 #include "exec/place.h"
 #include "exec_priv.h"
+
+#include "policy/sites.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#define AGAIN_US (30 * US_PER_S)
+#define AGAIN_US  (30 * US_PER_S)
+#define MISSED_US (5 * US_PER_S) /* guests may be waiting for a place that is not there */
 
 /* Of one pool. */
 struct marking {
@@ -16,6 +20,9 @@ struct marking {
 	char identity[STORAGE_IDENTITY_MAX]; /* that it has then; "": none */
 	uint64_t reported; /* the revision of the pool whose identity the ledger was told */
 	bool busy;
+	bool unreported; /* the ledger has not heard of the last look */
+	bool mounted;    /* a folder: another one can be mounted there at any time */
+	uint32_t site;
 	uint64_t tried;                     /* the revision that was asked about last */
 	struct mono next;                   /* the same one not before */
 	char instead[STORAGE_IDENTITY_MAX]; /* what is left there, and may be replaced */
@@ -92,6 +99,30 @@ static void judge(struct marking *m, const struct pool *p, const struct storage_
 	}
 }
 
+static void tell_site(struct marking *m, const struct pool *p)
+{
+	struct command c = { .kind = CMD_POOL_SEEN, .node = m->x->node, .size = m->site };
+	const struct pool_sight *known = sites_sight(p, c.node);
+
+	if (!m->unreported || m->tried != p->revision || m->x->conf.model->level < 5)
+		return;
+	m->unreported = false;
+	STRCPY(c.name, p->name);
+	if (!known || known->site != m->site)
+		m->x->conf.events->report(m->x->conf.ctx, &c);
+}
+
+/* @found NULL: the place is not there. */
+static void take_site(struct marking *m, const struct pool *p, const struct storage_mark *found)
+{
+	m->unreported = true;
+	m->site = found ? found->site : 0;
+	m->mounted = !found || found->where[0];
+	if (!found)
+		m->next = mono_add(env_now(&m->x->conf.env), MISSED_US);
+	tell_site(m, p);
+}
+
 static void marked(void *ctx, const struct err *err, const struct storage_mark *marks, size_t n)
 {
 	struct marking *m = ctx;
@@ -99,6 +130,8 @@ static void marked(void *ctx, const struct err *err, const struct storage_mark *
 
 	m->busy = false;
 	m->instead[0] = '\0';
+	if (p && (err->code == -ENODEV || (n && marks[0].site)))
+		take_site(m, p, n ? &marks[0] : NULL);
 	if (!err->code && p && n)
 		judge(m, p, &marks[0]);
 	else if (!err->code && p)
@@ -118,6 +151,7 @@ static void begin(struct marking *m, const struct pool *p)
 	if (m->tried != p->revision)
 		m->told[0] = '\0';
 	m->tried = p->revision;
+	m->unreported = false;
 	m->next = mono_add(env_now(&x->conf.env), AGAIN_US);
 	r = storage_identify(x->conf.storage, p->name, ours, m->instead[0] ? m->instead : NULL,
 			     marked, m, NULL);
@@ -162,6 +196,13 @@ bool marks_forbid(const struct exec *x, const char *pool, struct err *ret_err)
 	return true;
 }
 
+static bool is_due(const struct marking *m, const struct pool *p)
+{
+	if (m->busy || (m->revision == p->revision && !m->mounted))
+		return false;
+	return m->tried != p->revision || mono_diff_us(env_now(&m->x->conf.env), m->next) >= 0;
+}
+
 void marks_follow(struct exec *x)
 {
 	const struct node *me = model_node(x->conf.model, x->node);
@@ -173,10 +214,10 @@ void marks_follow(struct exec *x)
 	while ((p = map_next(x->conf.model->pools, &it))) {
 		struct marking *m = marking_of(x, p->name);
 
+		tell_site(m, p);
 		if (m->revision == p->revision)
 			tell_ledger(m, p);
-		else if (!m->busy && (m->tried != p->revision ||
-				      mono_diff_us(env_now(&x->conf.env), m->next) >= 0))
+		if (is_due(m, p))
 			begin(m, p);
 	}
 }

@@ -1,64 +1,69 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A model of an outline: as if its cluster had just come to rest. */
+ * A model of an outline: as if its cluster had just come to rest. Each record goes into the model
+ * before it is filled, so a model that is given up takes everything with it. */
 #include "outline.h"
 
+#include "keys.h"
 #include "policy/apply.h"
 #include "policy/lang/lang.h"
 #include "policy/text.h"
 
-#include <jansson.h>
-#include <limits.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#define MIB_MAX	 (UINT64_C(1) << 40)
+#define MIB_MAX   (INT64_C(1) << 40)
 #define DISKS_MAX 64
 #define LEVEL_MAX 255
-#define TIME_MAX (INT64_MAX / 4)
+#define TIME_MAX  (INT64_MAX / 4)
+
+/* A row's type, least and most. */
+#define NAME  KEY_TEXT, 0, MODEL_NAME_MAX - 1
+#define COUNT KEY_NUMBER, 0, INT32_MAX
+#define TIME  KEY_NUMBER, 0, TIME_MAX
+#define SITE  KEY_NUMBER, 0, UINT32_MAX
+#define FLAG  KEY_BOOL, 0, 0
 
 struct reading {
 	struct model *m;
-	struct map *names;	/* of nodes -> struct node */
-	struct err *err;	/* never NULL */
+	struct map *names; /* of nodes -> struct node */
+	struct err *err;   /* never NULL */
 };
 
-static int fault(struct reading *r, const char *where, size_t i, const char *what)
+typedef int read_fn(struct reading *r, json_t *item, void *owner);
+
+#define FAULT(r, ...) err_set((r)->err, -EINVAL, __VA_ARGS__)
+
+/* Checks and reads each object of the array @key. An error gets its place put in front. */
+static int read_each(struct reading *r, json_t *object, const char *key, const struct key *keys,
+		     read_fn *read, void *owner)
 {
-	return err_set(r->err, -EINVAL, "outline: \"%s\"[%zu]: %s", where, i, what);
+	json_t *list = json_object_get(object, key), *item;
+	size_t i;
+
+	json_array_foreach(list, i, item) {
+		const char *name = json_string_value(json_object_get(item, "name"));
+
+		if (keys_check(item, keys, r->err) < 0 || read(r, item, owner) < 0) {
+			struct err inner = *r->err;
+
+			return FAULT(r, "\"%s\"[%zu]%s: %s", key, i,
+				     name && name_is_fine(name) ? SAY(" (", name, ")") : "",
+				     inner.text);
+		}
+	}
+	return 0;
 }
 
-/* An optional member that is null is absent: programs write both, outline_out among them. */
-static json_t *without_nulls(json_t *object)
+/* The id of the node that @key names, 0 if it names none. */
+static int read_node_name(struct reading *r, json_t *object, const char *key, uint32_t *ret)
 {
-	const char *key;
-	json_t *value;
-	void *next;
+	const char *name = key_text(object, key, "");
+	const struct node *n = map_get(r->names, name);
 
-	json_object_foreach_safe(object, next, key, value)
-		if (json_is_null(value))
-			json_object_del(object, key);
-	return object;
-}
-
-/* A whole number that @max bounds, and that may be missing (then it stays as it is). */
-static bool take(json_int_t value, json_int_t max, uint64_t *ret)
-{
-	*ret = (uint64_t)value;
-	return value >= 0 && value <= max;
-}
-
-static bool take32(json_int_t value, uint32_t *ret)
-{
-	*ret = (uint32_t)value;
-	return value >= 0 && value <= INT32_MAX;
-}
-
-/* Corosync gives out all of them but 0. */
-static bool take_id(json_int_t value, uint32_t *ret)
-{
-	*ret = (uint32_t)value;
-	return value > 0 && value <= UINT32_MAX;
+	if (*name && !n)
+		return FAULT(r, "there is no such \"%s\": %s", key, name);
+	*ret = n ? n->id : 0;
+	return 0;
 }
 
 /* Every life is another one; none is "none". */
@@ -79,32 +84,33 @@ static struct owner owner_of(const struct node *n)
 
 /* ---- facts and needs ---- */
 
-static int read_fact(struct reading *r, const char *where, size_t i, const char *name, json_t *value, facts *list)
+static int read_fact(struct reading *r, const char *name, json_t *value, facts *list)
 {
 	struct fact f = { .type = json_is_integer(value) ? FACT_INTEGER : FACT_BOOL };
 	const char *text = json_string_value(value);
 	struct err err = { 0 };
 
 	if (!text && !json_is_integer(value) && !json_is_boolean(value))
-		return fault(r, where, i, "a fact is true, false, a whole number or a text");
+		return FAULT(r,
+			     "\"facts\": \"%.64s\" must be true, false, a whole number or a text",
+			     name);
+	if (!fact_name_is_fine(name) || STRCPY(f.name, name) < 0)
+		return FAULT(r, "\"facts\": \"%.64s\" is no name for a fact", name);
 	f.number = json_is_integer(value) ? json_integer_value(value) : json_is_true(value);
-	if (text ? fact_parse(name, text, &f, &err) < 0 : !fact_name_is_fine(name) || STRCPY(f.name, name) < 0)
-		return fault(r, where, i, text ? err.text : "a fact has no name that fits");
-	return fact_set(list, &f, &err) < 0 ? fault(r, where, i, err.text) : 0;
+	if ((text && fact_parse(name, text, &f, &err) < 0) || fact_set(list, &f, &err) < 0)
+		return FAULT(r, "\"facts\": \"%s\": %s", name, err.text);
+	return 0;
 }
 
-static int read_facts(struct reading *r, const char *where, size_t i, json_t *object, facts *list)
+static int read_facts(struct reading *r, json_t *item, facts *list)
 {
+	json_t *object = json_object_get(item, "facts"), *value;
 	const char *name;
-	json_t *value;
-	int rc = 0;
 
-	if (object && !json_is_object(object))
-		return fault(r, where, i, "\"facts\" must be an object");
 	json_object_foreach(object, name, value)
-		if (rc == 0)
-			rc = read_fact(r, where, i, name, value, list);
-	return rc;
+		if (read_fact(r, name, value, list) < 0)
+			return -EINVAL;
+	return 0;
 }
 
 static int compare_needs(const void *a, const void *b)
@@ -112,19 +118,22 @@ static int compare_needs(const void *a, const void *b)
 	return strcmp(((const struct need *)a)->name, ((const struct need *)b)->name);
 }
 
-static int read_needs(struct reading *r, size_t i, json_t *object, struct guest *g)
+static int read_needs(struct reading *r, json_t *item, struct guest *g)
 {
+	json_t *object = json_object_get(item, "needs"), *value;
 	const char *name;
-	json_t *value;
 
-	if (object && (!json_is_object(object) || json_object_size(object) > MODEL_NEEDS_MAX))
-		return fault(r, "guests", i, "\"needs\" must be an object with a few numbers");
 	json_object_foreach(object, name, value) {
 		struct need *need = vec_add(&g->needs);
+		json_int_t amount = json_integer_value(value);
 
-		if (!fact_name_is_fine(name) || STRCPY(need->name, name) < 0 || !json_is_integer(value) ||
-		    !take32(json_integer_value(value), &need->amount) || !need->amount)
-			return fault(r, "guests", i, "a need is a name and a whole number above 0");
+		if (!fact_name_is_fine(name) || STRCPY(need->name, name) < 0 || amount < 1 ||
+		    amount > INT32_MAX)
+			return FAULT(
+				r,
+				"\"needs\": \"%.64s\": a need is a name and a whole number above 0",
+				name);
+		need->amount = (uint32_t)amount;
 	}
 	if (g->needs.n)
 		qsort(g->needs.v, g->needs.n, sizeof(g->needs.v[0]), compare_needs);
@@ -132,6 +141,19 @@ static int read_needs(struct reading *r, size_t i, json_t *object, struct guest 
 }
 
 /* ---- nodes ---- */
+
+static const struct key node_keys[] = {
+	{ "name", NAME, true },
+	{ "memory_mib", KEY_NUMBER, 0, MIB_MAX, true },
+	{ "id", KEY_NUMBER, 1, UINT32_MAX, false }, /* corosync gives out all of them */
+	{ "cpus", COUNT, false },
+	{ "state", NAME, false },
+	{ "ruled", FLAG, false },
+	{ "since_us", TIME, false },
+	{ "fenced_by", NAME, false },
+	{ "facts", KEY_OBJECT, 0, FACTS_MAX, false },
+	{ 0 },
+};
 
 static void put_node(struct reading *r, struct node *n)
 {
@@ -141,7 +163,9 @@ static void put_node(struct reading *r, struct node *n)
 	n->revision = 1;
 	n->last_term = 1;
 	if (n->state == NODE_FENCED)
-		n->proof = (struct proof){ .kind = PROOF_FENCED, .incarnation = n->incarnation, .term = 1, .index = 1 };
+		n->proof = (struct proof){
+			.kind = PROOF_FENCED, .incarnation = n->incarnation, .term = 1, .index = 1
+		};
 	if (node_online(n))
 		vec_push(&r->m->members, (struct model_member){ n->id, n->incarnation });
 	if (node_online(n) || n->state == NODE_AWAY)
@@ -159,94 +183,176 @@ static bool node_name_is_readable(const char *name)
 	return *name;
 }
 
-static int check_node(struct reading *r, size_t i, const struct node *n)
+static int read_node(struct reading *r, json_t *item, void *owner)
 {
-	if (!node_name_is_readable(n->name))
-		return fault(r, "nodes", i, "\"name\" is empty or has control characters");
-	if (n->state == NODE_STATE_INVALID)
-		return fault(r, "nodes", i, "no such \"state\"");
-	if (map_get(r->names, n->name) || model_node(r->m, n->id))
-		return fault(r, "nodes", i, "another node has this name or id");
+	struct node n = {
+		.id = (uint32_t)key_number(item, "id", (json_int_t)map_count(r->m->nodes) + 1),
+		.memory_mib = (uint64_t)key_number(item, "memory_mib", 0),
+		.cpus = (uint32_t)key_number(item, "cpus", 0),
+		.state = node_state_parse(key_text(item, "state", "online")),
+		.ruled = key_bool(item, "ruled", false),
+		.since_us = key_number(item, "since_us", r->m->time_us),
+	};
+
+	(void)owner;
+	STRCPY(n.name, key_text(item, "name", ""));
+	STRCPY(n.fence_agent, key_text(item, "fenced_by", ""));
+	if (!node_name_is_readable(n.name))
+		return FAULT(r, "\"name\" is empty or has control characters");
+	if (n.state == NODE_STATE_INVALID)
+		return FAULT(
+			r, "\"state\" must be online, maintenance, away, lost, fenced or arbiter");
+	if (map_get(r->names, n.name) || model_node(r->m, n.id))
+		return FAULT(r, "another node has this \"name\" or \"id\"");
+	put_node(r, mem_dup(&n, sizeof(n)));
+	return read_facts(r, item, &model_node(r->m, n.id)->facts);
+}
+
+/* ---- pools and disks ---- */
+
+static const struct key pool_keys[] = {
+	{ "name", NAME, true },
+	{ "seen", KEY_ARRAY, 0, MODEL_MEMBERS_MAX, true },
+	{ 0 },
+};
+static const struct key sight_keys[] = { { "node", NAME, true }, { "site", SITE, true }, { 0 } };
+static const struct key disk_keys[] = { { "pool", NAME, true }, { "site", SITE, false }, { 0 } };
+
+static int read_sight(struct reading *r, json_t *item, void *pool)
+{
+	struct pool_sight *s = vec_add(&((struct pool *)pool)->sights);
+
+	s->site = (uint32_t)key_number(item, "site", 0);
+	return read_node_name(r, item, "node", &s->node);
+}
+
+static int read_pool(struct reading *r, json_t *item, void *owner)
+{
+	const char *name = key_text(item, "name", "");
+	struct pool *p;
+
+	(void)owner;
+	if (!name_is_fine(name) || model_pool(r->m, name))
+		return FAULT(r, "\"name\" is no name for a pool, or another pool has it");
+	p = mem_new(struct pool);
+	STRCPY(p->name, name);
+	map_put(r->m->pools, p->name, p);
+	return read_each(r, item, "seen", sight_keys, read_sight, p);
+}
+
+/* Its name is made up: only a disk's format and its site matter to a plan. */
+static struct volume *add_disk(struct reading *r, struct guest *g, const char *pool)
+{
+	struct guest_volume *used = vec_add(&g->volumes);
+	struct volume *v = mem_new(struct volume);
+	char key[VOLUME_KEY_SIZE] = "";
+
+	STRCPY(used->pool, pool);
+	STRCPY(used->name, NUM(map_count(r->m->volumes)));
+	STRCPY(v->pool, used->pool);
+	STRCPY(v->name, used->name);
+	v->state = VOLUME_READY;
+	volume_key(v->pool, v->name, key);
+	map_put(r->m->volumes, key, v);
+	return v;
+}
+
+static int read_disk(struct reading *r, json_t *item, void *guest)
+{
+	const char *pool = key_text(item, "pool", "");
+
+	if (!model_pool(r->m, pool))
+		return FAULT(r, "there is no such \"pool\": %s", pool);
+	add_disk(r, guest, pool)->site = (uint32_t)key_number(item, "site", 0);
 	return 0;
 }
 
-static int read_node(struct reading *r, size_t i, json_t *item)
+static int read_disks(struct reading *r, json_t *item, struct guest *g)
 {
-	const char *name = "", *state = "online", *fenced_by = "";
-	json_t *known = NULL;
-	json_int_t memory = 0, cpus = 0, id = (json_int_t)i + 1, since = r->m->time_us;
-	struct node n = { 0 }, *copy;
-	json_error_t je;
-	int ruled = 0, rc;
+	for (json_int_t k = key_number(item, "qcow2_disks", 0); k > 0; k--) {
+		struct volume *v = add_disk(r, g, "(outline)");
 
-	if (json_unpack_ex(without_nulls(item), &je, 0, "{s:s, s:I, s?I, s?I, s?s, s?b, s?I, s?s, s?o!}", "name", &name, "memory_mib", &memory, "cpus",
-			   &cpus, "id", &id, "state", &state, "ruled", &ruled, "since_us", &since, "fenced_by", &fenced_by, "facts", &known) < 0)
-		return fault(r, "nodes", i, je.text);
-	n.ruled = ruled;
-	n.since_us = since;
-	n.state = node_state_parse(state);
-	if (since < 0 || since > TIME_MAX || !take(memory, MIB_MAX, &n.memory_mib) || !take32(cpus, &n.cpus) || !take_id(id, &n.id) ||
-	    STRCPY(n.name, name) < 0 || STRCPY(n.fence_agent, fenced_by) < 0)
-		return fault(r, "nodes", i, "a number is out of range, or a text too long");
-	rc = check_node(r, i, &n);
-	if (rc == 0)
-		rc = read_facts(r, "nodes", i, known, &n.facts);
-	if (rc < 0) {
-		vec_free(&n.facts);
-		return rc;
+		STRCPY(v->format, "qcow2");
 	}
-	copy = mem_dup(&n, sizeof(n));
-	put_node(r, copy);
-	return 0;
+	return read_each(r, item, "disks", disk_keys, read_disk, g);
 }
 
 /* ---- guests ---- */
 
-static int read_failure(struct reading *r, size_t i, json_t *item, struct guest *g)
-{
-	const struct node *n;
-	const char *node = "";
-	json_int_t time_us = 0;
-	int start = 0;
-	json_error_t je;
+static const struct key guest_keys[] = {
+	{ "name", NAME, true },
+	{ "memory_mib", KEY_NUMBER, 1, INT32_MAX, true },
+	{ "vcpus", COUNT, false },
+	{ "desired", NAME, false },
+	{ "state", NAME, false },
+	{ "node", NAME, false },
+	{ "last_node", NAME, false },
+	{ "home", NAME, false },
+	{ "since_us", TIME, false },
+	{ "restart_max", COUNT, false },
+	{ "restart_window_s", COUNT, false },
+	{ "ran", FLAG, false },
+	{ "guest_agent", FLAG, false },
+	{ "ready", FLAG, false },
+	{ "qcow2_disks", KEY_NUMBER, 0, DISKS_MAX, false },
+	{ "disks", KEY_ARRAY, 0, DISKS_MAX, false },
+	{ "failures", KEY_ARRAY, 0, INT32_MAX, false },
+	{ "failed_moves", KEY_ARRAY, 0, MODEL_MISSES_MAX, false },
+	{ "last_move", KEY_OBJECT, 0, INT32_MAX, false },
+	{ "facts", KEY_OBJECT, 0, FACTS_MAX, false },
+	{ "needs", KEY_OBJECT, 0, MODEL_NEEDS_MAX, false },
+	{ 0 },
+};
+static const struct key failure_keys[] = {
+	{ "node", NAME, true },
+	{ "time_us", TIME, true },
+	{ "start", FLAG, true },
+	{ 0 },
+};
+static const struct key miss_keys[] = { { "node", NAME, true }, { "until_us", TIME, true }, { 0 } };
+static const struct key move_keys[] = {
+	{ "total_ms", COUNT, true },
+	{ "downtime_ms", COUNT, true },
+	{ 0 },
+};
 
-	if (json_unpack_ex(without_nulls(item), &je, 0, "{s:s, s:I, s:b!}", "node", &node, "time_us", &time_us, "start", &start) < 0)
-		return fault(r, "guests", i, je.text);
-	n = map_get(r->names, node);
-	if (time_us < 0 || time_us > TIME_MAX)
-		return fault(r, "guests", i, "a failure's time is out of range");
+/* A failure on a node that has left the cluster counts for nothing. */
+static int read_failure(struct reading *r, json_t *item, void *guest)
+{
+	const struct node *n = map_get(r->names, key_text(item, "node", ""));
+	struct guest *g = guest;
+
 	if (n)
-		vec_push(&g->failures, (struct failure){ n->id, time_us, start });
+		vec_push(&g->failures, (struct failure){ n->id, key_number(item, "time_us", 0),
+							 key_bool(item, "start", false) });
 	return 0;
 }
 
-static int read_failures(struct reading *r, size_t i, json_t *list, struct guest *g)
+static int read_miss(struct reading *r, json_t *item, void *guest)
 {
-	json_t *item;
-	size_t k;
-	int rc = 0;
+	struct move_miss *miss = vec_add(&((struct guest *)guest)->misses);
 
-	if (list && !json_is_array(list))
-		return fault(r, "guests", i, "\"failures\" must be an array");
-	json_array_foreach(list, k, item)
-		if (rc == 0)
-			rc = read_failure(r, i, item, g);
-	return rc;
+	miss->count = 1;
+	miss->until_us = key_number(item, "until_us", 0);
+	return read_node_name(r, item, "node", &miss->node);
 }
 
-static int read_last_move(struct reading *r, size_t i, json_t *object, struct guest *g)
+static int read_past(struct reading *r, json_t *item, struct guest *g)
 {
-	json_int_t total = 0, downtime = 0;
-	json_error_t je;
+	json_t *move = json_object_get(item, "last_move");
+	struct err err;
 
-	if (!object)
-		return 0;
-	if (json_unpack_ex(without_nulls(object), &je, 0, "{s:I, s:I!}", "total_ms", &total, "downtime_ms", &downtime) < 0)
-		return fault(r, "guests", i, je.text);
-	if (!take32(total, &g->last_move.total_ms) || !take32(downtime, &g->last_move.downtime_ms))
-		return fault(r, "guests", i, "a time of its \"last_move\" is out of range");
-	g->last_move.index = 1;
-	return 0;
+	if (move && keys_check(move, move_keys, &err) < 0)
+		return FAULT(r, "\"last_move\": %s", err.text);
+	g->last_move.index = move != NULL;
+	g->last_move.total_ms = (uint32_t)key_number(move, "total_ms", 0);
+	g->last_move.downtime_ms = (uint32_t)key_number(move, "downtime_ms", 0);
+	g->last_move.time_us = key_number(item, "since_us", 0); /* that move, or a later start */
+	if (read_node_name(r, item, "last_node", &g->last_node) < 0 ||
+	    read_node_name(r, item, "home", &g->home) < 0 ||
+	    read_each(r, item, "failures", failure_keys, read_failure, g) < 0)
+		return -EINVAL;
+	return read_each(r, item, "failed_moves", miss_keys, read_miss, g);
 }
 
 static bool needs_node(enum guest_state s)
@@ -254,154 +360,95 @@ static bool needs_node(enum guest_state s)
 	return s == GUEST_RUNNING || s == GUEST_PAUSED || s == GUEST_IO_ERROR;
 }
 
-/* Whether the node of a guest that is owned is there or not, the guest is what it would be in that cluster. */
-static int place(struct reading *r, size_t i, struct guest *g, const char *node)
+/* The guest is what it would be in that cluster, with the reason that tells what it waits for. */
+static void seat(struct reading *r, struct guest *g, const struct node *n, int64_t since_us)
 {
-	const struct node *n = *node ? map_get(r->names, node) : NULL;
+	struct reason lost = { .time_us = n->since_us };
 
-	if (*node && !n)
-		return fault(r, "guests", i, "there is no such \"node\"");
-	if (needs_node(g->state) != (n != NULL))
-		return fault(r, "guests", i, n ? "it has a \"node\", and runs nowhere by its \"state\"" : "it runs, and has no \"node\"");
-	if (!n)
-		return 0;
-	g->owner = owner_of(n);
-	if (n->state == NODE_LOST) {
-		g->before_loss = g->state;
-		g->state = GUEST_LOST;
-	} else if (n->state == NODE_FENCED) {
+	if (n->state == NODE_FENCED) {
 		g->state = GUEST_RECOVERING;
-		g->owner = (struct owner){ 0 };
+		return;
 	}
-	return 0;
+	g->owner = owner_of(n);
+	if (since_us)
+		vec_push(&g->reasons,
+			 (struct reason){ .index = g->owner.epoch, .time_us = since_us });
+	if (n->state != NODE_LOST)
+		return;
+	g->before_loss = g->state;
+	g->state = GUEST_LOST;
+	STRCPY(lost.text, SAY("lost: ", apply_lost_text(r->m, n).text));
+	vec_push(&g->reasons, lost);
 }
 
-static int check_guest(struct reading *r, size_t i, const struct guest *g)
+static int read_state(struct reading *r, json_t *item, struct guest *g)
 {
-	if (!name_is_fine(g->name))
-		return fault(r, "guests", i, "\"name\" must be letters, digits, '.', '-' and '_'");
-	if (g->state == GUEST_STATE_INVALID || !(needs_node(g->state) || g->state == GUEST_STOPPED ||
-						  g->state == GUEST_RECOVERING || g->state == GUEST_HELD))
-		return fault(r, "guests", i, "no such \"state\" here");
+	uint32_t node = 0;
+
+	if (read_node_name(r, item, "node", &node) < 0)
+		return -EINVAL;
+	g->desired = desired_parse(key_text(item, "desired", "running"));
+	g->state = guest_state_parse(key_text(item, "state", node ? "running" : "stopped"));
+	g->ready = key_bool(item, "ready", g->guest_agent) && needs_node(g->state);
+	if (!needs_node(g->state) && g->state != GUEST_STOPPED && g->state != GUEST_RECOVERING &&
+	    g->state != GUEST_HELD)
+		return FAULT(
+			r,
+			"\"state\" must be running, paused, io-error, stopped, recovering or held");
 	if (g->desired == DESIRED_INVALID)
-		return fault(r, "guests", i, "no such \"desired\"");
-	if (g->memory_mib == 0)
-		return fault(r, "guests", i, "it needs memory");
-	if (model_guest(r->m, g->name))
-		return fault(r, "guests", i, "another guest has this name");
+		return FAULT(r, "\"desired\" must be running, stopped or paused");
+	if (needs_node(g->state) != (node != 0))
+		return FAULT(r, "its \"state\" is %s, and it has %s \"node\"",
+			     guest_state_text(g->state), node ? "a" : "no");
+	if (node)
+		seat(r, g, model_node(r->m, node), key_number(item, "since_us", 0));
 	return 0;
 }
 
-/* All that is known of its disks, and all that matters: their formats. */
-static void put_disks(struct reading *r, size_t i, struct guest *g, uint32_t n)
+static int read_guest(struct reading *r, json_t *item, void *owner)
 {
-	for (uint32_t k = 0; k < n; k++) {
-		struct guest_volume *used = vec_add(&g->volumes);
-		struct volume *v = mem_new(struct volume);
-		char key[VOLUME_KEY_SIZE] = "";
+	const char *name = key_text(item, "name", "");
+	struct guest *g;
 
-		STRCPY(used->pool, "outline");
-		STRCPY(used->name, SAY(NUM(i), "-", NUM(k)));
-		STRCPY(v->pool, used->pool);
-		STRCPY(v->name, used->name);
-		STRCPY(v->format, "qcow2");
-		v->state = VOLUME_READY;
-		volume_key(v->pool, v->name, key);
-		map_put(r->m->volumes, key, v);
-	}
-}
-
-static int read_last_node(struct reading *r, size_t i, const char *name, struct guest *g)
-{
-	const struct node *n = *name ? map_get(r->names, name) : NULL;
-
-	if (*name && !n)
-		return fault(r, "guests", i, "there is no such \"last_node\"");
-	g->last_node = n ? n->id : 0;
-	return 0;
-}
-
-static void put_guest(struct reading *r, const struct guest *g)
-{
-	struct guest *copy = mem_dup(g, sizeof(*g));
-
-	copy->spec = mem_strdup("{}");
-	copy->on_crash = copy->on_reboot = AFTER_RESTART;
-	copy->revision = 1;
-	map_put(r->m->guests, copy->name, copy);
-}
-
-/* As it heard it there, so that a plan tells what it waits for. */
-static void say_lost(struct reading *r, struct guest *g)
-{
-	const struct node *n = model_node(r->m, g->owner.node);
-	struct reason *why = vec_add(&g->reasons);
-
-	why->time_us = n->since_us;
-	STRCPY(why->text, SAY("lost: ", apply_lost_text(r->m, n).text));
-}
-
-static int read_guest(struct reading *r, size_t i, json_t *item)
-{
-	const char *name = "", *desired = "running", *state = NULL, *node = "", *last_node = "";
-	json_int_t memory = 0, vcpus = 1, restarts = 3, window = 600, since = 0, disks = 0;
-	json_t *failures = NULL, *last_move = NULL, *known = NULL, *needs = NULL;
-	struct guest g = { 0 };
-	json_error_t je;
-	int ran = 1, guest_agent = 0, ready = -1, rc = 0;
-
-	if (json_unpack_ex(without_nulls(item), &je, 0, "{s:s, s:I, s?I, s?s, s?s, s?s, s?I, s?I, s?I, s?b, s?b, s?b, s?o, s?o, s?o, s?o, s?I, s?s!}", "name", &name,
-			   "memory_mib", &memory, "vcpus", &vcpus, "desired", &desired, "state", &state, "node", &node, "restart_max", &restarts,
-			   "restart_window_s", &window, "since_us", &since, "ran", &ran, "guest_agent", &guest_agent, "ready", &ready,
-			   "failures", &failures, "last_move", &last_move, "facts", &known, "needs", &needs, "qcow2_disks", &disks,
-			   "last_node", &last_node) < 0)
-		return fault(r, "guests", i, je.text);
-	g.desired = desired_parse(desired);
-	g.state = state ? guest_state_parse(state) : *node ? GUEST_RUNNING : GUEST_STOPPED;
-	g.ran = ran;
-	g.guest_agent = guest_agent;
-	g.ready = (ready < 0 ? guest_agent : ready) && needs_node(g.state);
-	if (since < 0 || since > TIME_MAX || !take32(memory, &g.memory_mib) || !take32(vcpus, &g.vcpus) || !take32(restarts, &g.restart_max) ||
-	    !take32(window, &g.restart_window_s) || disks < 0 || disks > DISKS_MAX || STRCPY(g.name, name) < 0)
-		rc = fault(r, "guests", i, "a number is out of range, or a text too long");
-	rc = rc < 0 ? rc : check_guest(r, i, &g);
-	rc = rc < 0 ? rc : place(r, i, &g, node);
-	rc = rc < 0 ? rc : read_last_node(r, i, last_node, &g);
-	rc = rc < 0 ? rc : read_last_move(r, i, last_move, &g);
-	rc = rc < 0 ? rc : read_failures(r, i, failures, &g);
-	rc = rc < 0 ? rc : read_facts(r, "guests", i, known, &g.facts);
-	rc = rc < 0 ? rc : read_needs(r, i, needs, &g);
-	if (rc == 0) {
-		g.last_move.time_us = since; /* which brought it there, or one before */
-		if (g.owner.node && since)
-			vec_push(&g.reasons, (struct reason){ .index = g.owner.epoch, .time_us = since });
-		if (g.state == GUEST_LOST)
-			say_lost(r, &g);
-		put_disks(r, i, &g, (uint32_t)disks);
-		put_guest(r, &g);
-		return 0;
-	}
-	vec_free(&g.failures);
-	vec_free(&g.facts);
-	vec_free(&g.needs);
-	return rc;
+	(void)owner;
+	if (!name_is_fine(name))
+		return FAULT(r, "\"name\" must be letters, digits, '.', '-' and '_'");
+	if (model_guest(r->m, name))
+		return FAULT(r, "another guest has this \"name\"");
+	g = mem_new(struct guest);
+	STRCPY(g->name, name);
+	map_put(r->m->guests, g->name, g);
+	g->spec = mem_strdup("{}");
+	g->on_crash = g->on_reboot = AFTER_RESTART;
+	g->revision = 1;
+	g->memory_mib = (uint32_t)key_number(item, "memory_mib", 0);
+	g->vcpus = (uint32_t)key_number(item, "vcpus", 1);
+	g->restart_max = (uint32_t)key_number(item, "restart_max", 3);
+	g->restart_window_s = (uint32_t)key_number(item, "restart_window_s", 600);
+	g->ran = key_bool(item, "ran", true);
+	g->guest_agent = key_bool(item, "guest_agent", false);
+	if (read_state(r, item, g) < 0 || read_past(r, item, g) < 0 ||
+	    read_facts(r, item, &g->facts) < 0 || read_needs(r, item, g) < 0)
+		return -EINVAL;
+	return read_disks(r, item, g);
 }
 
 /* ---- the whole ---- */
 
-static int read_list(struct reading *r, const char *what, json_t *list, size_t max, int (*read)(struct reading *, size_t, json_t *))
-{
-	json_t *item;
-	size_t i;
-	int rc = 0;
-
-	if (!json_is_array(list) || json_array_size(list) > max)
-		return err_set(r->err, -EINVAL, "outline: \"%s\" must be an array of at most %zu", what, max);
-	json_array_foreach(list, i, item)
-		if (rc == 0)
-			rc = read(r, i, item);
-	return rc;
-}
+static const struct key root_keys[] = {
+	{ "format", NAME, true },
+	{ "version", COUNT, true },
+	{ "cluster", NAME, false },
+	{ "index", KEY_NUMBER, 0, INT64_MAX, false },
+	{ "time_us", TIME, false },
+	{ "level", KEY_NUMBER, 0, LEVEL_MAX, false },
+	{ "disarmed", FLAG, false },
+	{ "policy", KEY_TEXT, 0, OUTLINE_BYTES_MAX, false },
+	{ "nodes", KEY_ARRAY, 0, OUTLINE_NODES_MAX, true },
+	{ "pools", KEY_ARRAY, 0, OUTLINE_NODES_MAX, false },
+	{ "guests", KEY_ARRAY, 0, OUTLINE_GUESTS_MAX, true },
+	{ 0 },
+};
 
 /* The first error is enough to begin with. */
 static int refuse_policy(struct reading *r, const char *text)
@@ -413,8 +460,9 @@ static int refuse_policy(struct reading *r, const char *text)
 
 	rules_parse(text, strlen(text), &problems, &rules);
 	first = problems_error(&problems);
-	rc = err_set(r->err, -EINVAL, "outline: \"policy\", line %u: %s%s%s", first ? first->spot.line : 0, first ? first->text : "it has errors",
-		     first && first->hint[0] ? ": " : "", first ? first->hint : "");
+	rc = FAULT(r, "\"policy\", line %u: %s%s%s", first ? first->spot.line : 0,
+		   first ? first->text : "it has errors", first && first->hint[0] ? ": " : "",
+		   first ? first->hint : "");
 	problems_free(&problems);
 	rules_free(rules);
 	return rc;
@@ -433,29 +481,25 @@ static int read_policy(struct reading *r, const char *text)
 
 static int read_root(struct reading *r, json_t *root)
 {
-	const char *format = "", *cluster = "", *policy = NULL;
-	json_int_t version = 0, index = 1, time_us = 0, level = 0;
-	json_t *nodes = NULL, *guests = NULL;
-	json_error_t je;
-	int rc;
+	const char *format = json_string_value(json_object_get(root, "format"));
 
-	if (json_unpack_ex(without_nulls(root), &je, 0, "{s:s, s:I, s?s, s?I, s?I, s?s, s:o, s:o, s?I!}", "format", &format, "version", &version, "cluster",
-			   &cluster, "index", &index, "time_us", &time_us, "policy", &policy, "nodes", &nodes, "guests", &guests, "level",
-			   &level) < 0)
-		return err_set(r->err, -EINVAL, "outline: %s", je.text);
-	if (strcmp(format, "domus-outline") != 0 || version != 1)
-		return err_set(r->err, -EINVAL, "outline: \"format\" must be \"domus-outline\", and \"version\" 1");
-	if (level < 0 || level > LEVEL_MAX)
-		return err_set(r->err, -EINVAL, "outline: \"level\" is out of range");
-	if (index < 0 || time_us < 0 || time_us > TIME_MAX || STRCPY(r->m->cluster, cluster) < 0)
-		return err_set(r->err, -EINVAL, "outline: \"index\" or \"time_us\" is out of range, or the cluster's name too long");
-	r->m->index = (uint64_t)index;
-	r->m->time_us = time_us ? time_us : 1; /* 0 is "never" wherever a time is noted */
+	if (!format || strcmp(format, "domus-outline") != 0 || key_number(root, "version", 0) != 1)
+		return FAULT(r, "\"format\" must be \"domus-outline\", and \"version\" 1, as "
+				"'domus export' writes them");
+	if (keys_check(root, root_keys, r->err) < 0)
+		return -EINVAL;
+	STRCPY(r->m->cluster, key_text(root, "cluster", ""));
+	r->m->index = (uint64_t)key_number(root, "index", 1);
+	r->m->time_us =
+		key_number(root, "time_us", 0) ?: 1; /* 0 is "never" wherever a time is noted */
 	r->m->term = 1;
-	r->m->level = (uint32_t)level;
-	rc = read_policy(r, policy);
-	rc = rc < 0 ? rc : read_list(r, "nodes", nodes, OUTLINE_NODES_MAX, read_node);
-	return rc < 0 ? rc : read_list(r, "guests", guests, OUTLINE_GUESTS_MAX, read_guest);
+	r->m->level = (uint32_t)key_number(root, "level", 0);
+	r->m->disarmed.index = key_bool(root, "disarmed", false);
+	if (read_policy(r, key_text(root, "policy", NULL)) < 0 ||
+	    read_each(r, root, "nodes", node_keys, read_node, NULL) < 0 ||
+	    read_each(r, root, "pools", pool_keys, read_pool, NULL) < 0)
+		return -EINVAL;
+	return read_each(r, root, "guests", guest_keys, read_guest, NULL);
 }
 
 int outline_in(const char *text, size_t len, struct model **ret, struct err *ret_err)
@@ -467,10 +511,12 @@ int outline_in(const char *text, size_t len, struct model **ret, struct err *ret
 	int rc;
 
 	if (len > OUTLINE_BYTES_MAX)
-		return err_set(ret_err, -EINVAL, "outline: longer than %d bytes", OUTLINE_BYTES_MAX);
+		return err_set(ret_err, -EINVAL, "outline: longer than %d bytes",
+			       OUTLINE_BYTES_MAX);
 	root = json_loadb(text, len, JSON_REJECT_DUPLICATES, &je);
 	if (!root)
-		return err_set(ret_err, -EINVAL, "outline: line %d, column %d: %s", je.line, je.column, je.text);
+		return err_set(ret_err, -EINVAL, "outline: line %d, column %d: %s", je.line,
+			       je.column, je.text);
 	r.m = model_new();
 	r.names = map_new(NULL);
 	rc = read_root(&r, root);
@@ -478,7 +524,7 @@ int outline_in(const char *text, size_t len, struct model **ret, struct err *ret
 	map_free(r.names);
 	if (rc < 0) {
 		model_free(r.m);
-		return err_set(ret_err, rc, "%s", err.text);
+		return err_set(ret_err, rc, "outline: %s", err.text);
 	}
 	*ret = r.m;
 	return 0;

@@ -3,6 +3,8 @@
 #include "outline.h"
 
 #include "base/jsonw.h"
+#include "policy/device.h"
+#include "policy/sites.h"
 
 #include <string.h>
 
@@ -62,6 +64,89 @@ static uint32_t qcow2_disks(const struct model *m, const struct guest *g)
 	return n;
 }
 
+/* Begins the next object of the array @key, which is written only if it has members. */
+static void item_begin(struct jsonw *j, const char *key, size_t *count)
+{
+	if ((*count)++ == 0) {
+		jsonw_key(j, key);
+		jsonw_array(j);
+	}
+	jsonw_object(j);
+}
+
+static void misses_out(struct jsonw *j, const struct model *m, const struct guest *g)
+{
+	const struct move_miss *miss;
+	size_t count = 0;
+
+	vec_each(miss, &g->misses) {
+		if (!model_node(m, miss->node))
+			continue;
+		item_begin(j, "failed_moves", &count);
+		jsonw_kv_str(j, "node", model_node_name(m, miss->node));
+		jsonw_kv_i64(j, "until_us", miss->until_us);
+		jsonw_object_end(j);
+	}
+	if (count)
+		jsonw_array_end(j);
+}
+
+/* A pool that all nodes share keeps no guest from any node: it is left out, and so are its disks. */
+static void disks_out(struct jsonw *j, const struct model *m, const struct guest *g)
+{
+	const struct guest_volume *used;
+	size_t count = 0;
+
+	vec_each(used, &g->volumes) {
+		const struct pool *p = model_pool(m, used->pool);
+		const struct volume *v = p && sites_differ(m, p) ? model_volume(m, used->pool, used->name) : NULL;
+
+		if (!v)
+			continue;
+		item_begin(j, "disks", &count);
+		jsonw_kv_str(j, "pool", v->pool);
+		jsonw_kv_u64(j, "site", v->site);
+		jsonw_object_end(j);
+	}
+	if (count)
+		jsonw_array_end(j);
+}
+
+static void sights_out(struct jsonw *j, const struct model *m, const struct pool *p)
+{
+	const struct pool_sight *s;
+
+	jsonw_key(j, "seen");
+	jsonw_array(j);
+	vec_each(s, &p->sights) {
+		if (!model_node(m, s->node))
+			continue;
+		jsonw_object(j);
+		jsonw_kv_str(j, "node", model_node_name(m, s->node));
+		jsonw_kv_u64(j, "site", s->site);
+		jsonw_object_end(j);
+	}
+	jsonw_array_end(j);
+}
+
+static void pools_out(struct jsonw *j, const struct model *m)
+{
+	struct map_iter it = { 0 };
+	const struct pool *p;
+	size_t count = 0;
+
+	while ((p = map_next(m->pools, &it))) {
+		if (!sites_differ(m, p))
+			continue;
+		item_begin(j, "pools", &count);
+		jsonw_kv_str(j, "name", p->name);
+		sights_out(j, m, p);
+		jsonw_object_end(j);
+	}
+	if (count)
+		jsonw_array_end(j);
+}
+
 static void guest_out(struct jsonw *j, const struct model *m, const struct guest *g)
 {
 	enum guest_state state = settled(g);
@@ -69,9 +154,13 @@ static void guest_out(struct jsonw *j, const struct model *m, const struct guest
 
 	jsonw_object(j);
 	jsonw_kv_str(j, "desired", desired_text(g->desired));
+	disks_out(j, m, g);
 	model_json_facts(j, &g->facts);
+	misses_out(j, m, g);
 	failures_out(j, m, g);
 	jsonw_kv_bool(j, "guest_agent", g->guest_agent);
+	if (model_node(m, g->home))
+		jsonw_kv_str(j, "home", model_node_name(m, g->home));
 	if (model_node(m, g->last_node))
 		jsonw_kv_str(j, "last_node", model_node_name(m, g->last_node));
 	last_move_out(j, g);
@@ -98,7 +187,7 @@ static void node_out(struct jsonw *j, const struct node *n)
 	jsonw_object(j);
 	jsonw_kv_u64(j, "cpus", n->cpus);
 	model_json_facts(j, &n->facts);
-	jsonw_kv_str(j, "fenced_by", n->fence_agent[0] ? n->fence_agent : NULL);
+	jsonw_kv_str(j, "fenced_by", device_proves(n) ? n->fence_agent : NULL);
 	jsonw_kv_u64(j, "id", n->id);
 	jsonw_kv_u64(j, "memory_mib", n->memory_mib);
 	jsonw_kv_str(j, "name", n->name);
@@ -117,6 +206,8 @@ void outline_out(const struct model *m, struct buf *out)
 
 	jsonw_object(&j);
 	jsonw_kv_str(&j, "cluster", m->cluster);
+	if (m->disarmed.index)
+		jsonw_kv_bool(&j, "disarmed", true);
 	jsonw_kv_str(&j, "format", "domus-outline");
 	jsonw_key(&j, "guests");
 	jsonw_array(&j);
@@ -133,6 +224,7 @@ void outline_out(const struct model *m, struct buf *out)
 	jsonw_array_end(&j);
 	if (m->policies.n)
 		jsonw_kv_str(&j, "policy", m->policies.v[m->policies.n - 1].text);
+	pools_out(&j, m);
 	jsonw_kv_i64(&j, "time_us", m->time_us);
 	jsonw_kv_u64(&j, "version", 1);
 	jsonw_object_end(&j);

@@ -90,7 +90,7 @@ Later versions may add members to any of them, and never take one away.
 *domus export* prints what planning needs of a cluster, and *--from* reads it; other programs may write one by hand or by their own means. It holds no secrets, no
 specifications and nothing that is under way. "?" marks members that may be left out or null; unknown ones are refused.
 
-	{"format":"domus-outline", "version":1, cluster?, index?, time_us?, policy?, level?, nodes:[...], guests:[...]}
+	{"format":"domus-outline", "version":1, cluster?, index?, time_us?, policy?, level?, disarmed?, nodes:[...], pools?:[...], guests:[...]}
 
 A node
 	{name, memory_mib, id?, cpus?, state?, ruled?, since_us?, fenced_by?, facts?}.
@@ -99,12 +99,17 @@ A node
 
 A guest
 	{name, memory_mib, vcpus?, desired?, state?, node?, since_us?, facts?, needs?, restart_max?, restart_window_s?, ran?, guest_agent?, ready?, qcow2_disks?,
-	last_node?, failures?:[{node, time_us, start}], last_move?:{total_ms, downtime_ms}}.
+	last_node?, home?, disks?:[{pool, site?}], failed_moves?:[{node, until_us}], failures?:[{node, time_us, start}], last_move?:{total_ms, downtime_ms}}.
 	_state_ is running (the default for a guest with a node), paused, io-error, stopped (the default for others), recovering or held. What is under way is written as
 	what it will be. _desired_ is running (the default), stopped or paused.
 
+A pool
+	{name, seen:[{node, site}]}. Only pools that are not the same on all nodes are listed, and only their _disks_. Nodes with equal _site_ share one folder or
+	volume group; 0 means that the node lacks the pool. A guest runs only on nodes that have the sites of its disks.
+
 _facts_ are {name:value}: true, false, a whole number, or a text as *domus node set* takes it. _needs_ are {name:number}. _policy_ is the text of the rules. From _level_ 5
-on the memory that QEMU takes needs room too, also for each of _qcow2_disks_, but not on _last_node_, where the guest's last process was.
+on the memory that QEMU takes needs room too, also for each of _qcow2_disks_, but not on _last_node_, where the guest's last process was. Guests that must be
+together migrate as one, and a guest remembers its _home_ (*failback* in *domus-rules*(5)), from _level_ 5 on too.
 
 # CODES
 

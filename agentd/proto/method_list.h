@@ -80,8 +80,10 @@ METHOD(FENCE_TEST, fence_test, "fence.test", OPERATE, "asks the node's device no
        NEEDS(NODE, node))
 
 METHOD(POOL_LIST, pool_list, "pool.list", READ,
-       "[{name, backend, path, total, free, promised}]: bytes of its place, as a node told last "
-       "(0: none has yet), and what its volumes may come to take")
+       "[{name, backend, path, total, free, promised, sites:[[node]], missing_on:[node]}]: bytes "
+       "of its place, as a node told last "
+       "(0: none has yet), and what its volumes may come to take; the nodes of one site share one "
+       "folder or group")
 METHOD(POOL_CHECK, pool_check, "pool.check", READ,
        "{pool, node, volumes, missing:[name], strange:[name], larger:[name], smaller:[name]}: what "
        "the node that is asked finds there, beside what the "

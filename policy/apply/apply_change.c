@@ -161,7 +161,7 @@ static int find_worker(const struct model *m, const struct volume *v, bool while
 		       struct err *ret_err)
 {
 	const struct guest *g = runs_with(m, v);
-	const struct node *n = volume_worker(m);
+	const struct node *n = volume_worker(m, v);
 	bool stands = g && (g->state == GUEST_RUNNING || g->state == GUEST_PAUSED || g->state == GUEST_IO_ERROR);
 
 	if (g && !while_used)

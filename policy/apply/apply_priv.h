@@ -63,4 +63,10 @@ struct volume *apply_find_volume(const struct model *m, const char *pool, const 
 int apply_check_grant(const struct model *m, const struct guest *g, const struct command *c,
 		      struct err *ret_err);
 
+/* apply_sites.c: @node has made or opened @v, so @v lies in the site that this node finds. */
+void volume_found_at(struct model *m, struct volume *v, uint32_t node);
+void guest_volumes_found(struct model *m, const struct guest *g);
+/* A person may have restored disks whose nodes are gone: any node may try them. False: @g has no such disk. */
+bool guest_forget_lost_sites(struct model *m, const struct guest *g);
+
 #endif

@@ -8,6 +8,7 @@ static void started(struct model *m, struct guest *g, const struct operation *op
 		    const struct command *c)
 {
 	(void)c;
+	guest_volumes_found(m, g);
 	guest_happens(m, g, EV_RUNS, SAY("runs on ", model_node_name(m, op->node)), NULL);
 }
 

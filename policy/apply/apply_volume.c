@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Pools and volumes. The pool is seen by all nodes: one of them does the work, and another
+ * Pools and volumes. One of the nodes that reach the volume does the work, and another
  * repeats it if that one leaves. */
 #include "apply_priv.h"
 #include "volume_again.h"
@@ -26,17 +26,6 @@ bool volume_life_takes(const struct model *m, uint32_t node, const struct id *in
 	const struct node *n = model_node(m, node);
 
 	return n && node_takes_orders(n) && id_equal(&n->incarnation, incarnation);
-}
-
-const struct node *volume_worker(const struct model *m)
-{
-	struct map_iter it = { 0 };
-	const struct node *n;
-
-	while ((n = map_next(m->nodes, &it)))
-		if (node_takes_orders(n))
-			return n;
-	return NULL;
 }
 
 void volume_rest(struct model *m, struct volume *v)
@@ -73,7 +62,7 @@ static const struct node *worker_for(const struct model *m, const struct volume 
 	const struct volume_task *t = v->task;
 
 	if (!t || !t->node)
-		return volume_worker(m);
+		return volume_worker(m, v);
 	return volume_life_takes(m, t->node, &t->incarnation) ? model_node(m, t->node) : NULL;
 }
 
@@ -557,6 +546,8 @@ static void life_done(struct model *m, struct volume *v, const struct operation 
 	if (c->ok && c->size)
 		v->size = c->size;
 	v->foreign = !c->ok && op->kind == OP_VOLUME_CREATE && c->foreign;
+	if (c->ok && !deleted)
+		volume_found_at(m, v, op->node);
 	if (!deleted) {
 		volume_set_state(m, v, c->ok ? VOLUME_READY : VOLUME_FAILED, c->ok ? "" : c->text);
 		return;

@@ -174,7 +174,7 @@ int apply_guest_clear(struct model *m, const struct command *c, struct err *ret_
 
 	if (!g)
 		return -ENOENT;
-	if (!g->failures.n && !g->move_failures && !g->misses.n && g->state != GUEST_HELD)
+	if (!guest_forget_lost_sites(m, g) && !g->failures.n && !g->move_failures && !g->misses.n && g->state != GUEST_HELD)
 		return 0;
 	vec_clear(&g->failures);
 	g->move_failures = 0;

@@ -8,7 +8,7 @@
 /* CMD_VOLUME_AGAIN would be taken: it is ready, has a task that nobody works at, and somebody could. */
 bool volume_can_go_on(const struct model *m, const struct volume *v);
 
-/* The node that is to work at volumes which no guest has open; NULL: there is none now. */
-const struct node *volume_worker(const struct model *m);
+/* The node that is to work at @v while no guest has it open; NULL: no node that reaches @v is online. */
+const struct node *volume_worker(const struct model *m, const struct volume *v);
 
 #endif

@@ -126,7 +126,7 @@ void ha_volumes_repeat(struct ha_round *r)
 	while ((v = map_next(r->m->volumes, &it))) {
 		bool goes_on = volume_can_go_on(r->m, v);
 
-		if (!goes_on && (v->operation || !again[v->state] || !volume_worker(r->m)))
+		if (!goes_on && (v->operation || !again[v->state] || !volume_worker(r->m, v)))
 			continue;
 		c = ha_order(r, goes_on ? CMD_VOLUME_AGAIN : again[v->state], "its node has gone: another one goes on");
 		STRCPY(c->pool, v->pool);

@@ -3,6 +3,8 @@
 #include "policy/capacity.h"
 
 #include "plan_priv.h"
+#include "policy/majority.h"
+#include "policy/sites.h"
 #include "policy/text.h"
 
 #include <stdlib.h>
@@ -20,6 +22,7 @@ struct trial {
 	struct planner *p;
 	const char *topology;
 	size_t max;
+	bool room_only;
 	struct capacity *ret;
 	VEC(struct site) sites;
 	numbers chosen;
@@ -99,28 +102,84 @@ static void name_loss(const struct trial *t, struct capacity_loss *loss)
 	buf_free(&text);
 }
 
-static void try_loss(struct trial *t)
+static bool is_lost(const numbers *nodes, uint32_t node)
+{
+	const uint32_t *lost;
+
+	vec_each(lost, nodes)
+		if (*lost == node)
+			return true;
+	return false;
+}
+
+/* No node that is left reaches the guest's disks, so no room would help it. */
+static bool is_stranded(const struct planner *p, const numbers *nodes, const struct guest *g)
+{
+	for (uint32_t i = 0; p->scattered && i < p->nodes.n; i++)
+		if (!is_lost(nodes, i) && !p->nodes.v[i].record->arbiter && !sites_out_of_reach(p->m, g, p->nodes.v[i].id))
+			return false;
+	return p->scattered;
+}
+
+static void list_all(const struct planner *p, const numbers *nodes, struct capacity_loss *loss)
+{
+	struct planner_guest *const *g;
+	const uint32_t *node;
+
+	vec_each(node, nodes)
+		vec_each(g, &p->nodes.v[*node].guests)
+			if ((*g)->at == *node)
+				vec_push(&loss->down, (*g)->record);
+}
+
+static void list_left(const struct trial *t, const numbers *nodes, struct capacity_loss *loss)
 {
 	struct plan plan = { 0 };
+
+	plan_loss(t->p, nodes, true, &plan);
+	for (size_t k = 0; k < plan.left.n; k++) {
+		bool stranded = is_stranded(t->p, nodes, plan.left.v[k]);
+
+		if (stranded && t->room_only)
+			continue;
+		loss->no_disk |= stranded;
+		vec_push(&loss->down, plan.left.v[k]);
+	}
+	plan_free(&plan);
+}
+
+static void loss_free(struct capacity_loss *loss)
+{
+	vec_free(&loss->nodes);
+	vec_free(&loss->down);
+}
+
+static void try_loss(struct trial *t)
+{
+	struct capacity_loss loss = { 0 };
 	numbers nodes = { 0 };
 	const uint32_t *i, *node;
+	bool fatal;
 
 	vec_each(i, &t->chosen)
 		vec_each(node, &t->sites.v[*i].nodes)
 			numbers_add(&nodes, *node);
-	plan_loss(t->p, &nodes, true, &plan);
+	vec_each(node, &nodes)
+		vec_push(&loss.nodes, t->p->nodes.v[*node].id);
+	loss.no_majority = !t->room_only && majority_without(t->p->m, loss.nodes.v, loss.nodes.n).missing;
+	if (loss.no_majority)
+		list_all(t->p, &nodes, &loss);
+	else
+		list_left(t, &nodes, &loss);
+	fatal = loss.down.n > 0;
 	t->ret->sets++;
-	t->ret->survived += !plan.left.n;
-	if (plan.left.n && t->ret->fatal.n < t->max) {
-		struct capacity_loss *loss = vec_add(&t->ret->fatal);
-
-		name_loss(t, loss);
-		vec_each(node, &nodes)
-			vec_push(&loss->nodes, t->p->nodes.v[*node].id);
-		for (size_t k = 0; k < plan.left.n; k++)
-			vec_push(&loss->down, plan.left.v[k]);
+	t->ret->survived += !fatal;
+	if (fatal && t->ret->fatal.n < t->max) {
+		name_loss(t, &loss);
+		vec_push(&t->ret->fatal, loss);
+	} else {
+		loss_free(&loss);
 	}
-	plan_free(&plan);
 	vec_free(&nodes);
 }
 
@@ -141,28 +200,35 @@ static void try_sets(struct trial *t, uint32_t first, uint32_t k)
 	}
 }
 
-void capacity_check(struct planner *p, const char *topology, uint32_t k, size_t max, struct capacity *ret)
+static void try_all(struct trial *t, uint32_t k)
 {
-	struct trial t = { .p = p, .topology = topology, .max = max, .ret = ret };
 	struct site *s;
 
-	*ret = (struct capacity){ .all = true };
-	list_sites(&t);
-	if (k <= t.sites.n)
-		try_sets(&t, 0, k);
-	vec_each(s, &t.sites)
+	*t->ret = (struct capacity){ .all = true };
+	list_sites(t);
+	if (k <= t->sites.n)
+		try_sets(t, 0, k);
+	vec_each(s, &t->sites)
 		vec_free(&s->nodes);
-	vec_free(&t.sites);
-	vec_free(&t.chosen);
+	vec_free(&t->sites);
+	vec_free(&t->chosen);
+}
+
+void capacity_check(struct planner *p, const char *topology, uint32_t k, size_t max, struct capacity *ret)
+{
+	try_all(&(struct trial){ .p = p, .topology = topology, .max = max, .ret = ret, .room_only = true }, k);
+}
+
+void capacity_foretell(struct planner *p, const char *topology, uint32_t k, size_t max, struct capacity *ret)
+{
+	try_all(&(struct trial){ .p = p, .topology = topology, .max = max, .ret = ret }, k);
 }
 
 void capacity_free(struct capacity *c)
 {
 	struct capacity_loss *loss;
 
-	vec_each(loss, &c->fatal) {
-		vec_free(&loss->nodes);
-		vec_free(&loss->down);
-	}
+	vec_each(loss, &c->fatal)
+		loss_free(loss);
 	vec_free(&c->fatal);
 }

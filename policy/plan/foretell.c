@@ -38,6 +38,7 @@ static void lose(struct play *p, const struct whatif *what)
 	struct apply_at at;
 	const uint32_t *id;
 
+	p->out->majority = majority_without(p->m, what->lost, what->n_lost);
 	vec_each(member, &p->m->members)
 		if (!is_lost(what, member->node))
 			vec_push(&members, (struct apply_member){ member->node, member->incarnation });
@@ -103,7 +104,9 @@ static void note_after(struct play *p)
 		f->state = now->state;
 		f->left = play_is_down(now);
 		f->stays = is_on_drained(p, now);
-		if (now->reasons.n)
+		if (f->left && p->out->majority.missing)
+			STRCPY(f->why, "no guest is started without the majority");
+		else if (now->reasons.n)
 			STRCPY(f->why, now->reasons.v[now->reasons.n - 1].text);
 	}
 	p->out->ends_us = p->done_us - p->began_us;
@@ -122,7 +125,10 @@ int play(const struct play_from *from, const struct whatif *what, struct foretol
 	if (rc == 0 && what->n_lost)
 		lose(&p, what);
 	if (rc == 0) {
-		play_on(&p);
+		if (out.majority.missing)
+			out.at_rest = true;
+		else
+			play_on(&p);
 		note_after(&p);
 		*ret = out;
 	} else {

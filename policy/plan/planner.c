@@ -3,6 +3,7 @@
 #include "planner_priv.h"
 
 #include "policy/apply/node_states.h"
+#include "policy/sites.h"
 #include "policy/window.h"
 
 #include <stdlib.h>
@@ -152,6 +153,16 @@ static void add_guest(struct planner *p, const struct guest *record)
 
 /* ---- all of it ---- */
 
+static void read_pools(struct planner *p)
+{
+	struct map_iter it = { 0 };
+	const struct pool *pool;
+
+	p->scattered = false;
+	while ((pool = map_next(p->m->pools, &it)))
+		p->scattered |= sites_differ(p->m, pool);
+}
+
 static void read_model(struct planner *p)
 {
 	struct map_iter nodes = { 0 }, guests = { 0 };
@@ -160,6 +171,7 @@ static void read_model(struct planner *p)
 
 	while ((n = map_next(p->m->nodes, &nodes)))
 		vec_push(&p->nodes, (struct planner_node){ .id = n->id, .record = n });
+	read_pools(p);
 	room_rules_of(p->source, &p->overcommits);
 	planner_rules_read(p);
 	for (uint32_t i = 0; i < p->nodes.n; i++) {
@@ -321,6 +333,7 @@ void planner_follow(struct planner *p, const struct model *m, int64_t now_us)
 	p->m = m;
 	p->source = m->rules;
 	p->now = now_us;
+	read_pools(p);
 	if (!same || !follow_nodes(p) || !follow_guests(p))
 		read_anew(p);
 	p->index = m->index;

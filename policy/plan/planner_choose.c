@@ -142,6 +142,8 @@ static struct verdict tell(const struct planner *p, struct ask *a, uint32_t node
 		add_line(out, v.line);
 		if (!strcmp(v.out, planner_no_room))
 			tell_room(p, a, node, out);
+		if (!strcmp(v.out, planner_no_disk))
+			buf_str(out, SAY(" in pool ", planner_out_of_reach(p, a, node)->pool));
 	} else {
 		tell_terms(p, a, node, terms, out);
 	}

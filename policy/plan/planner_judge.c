@@ -3,12 +3,14 @@
 #include "planner_priv.h"
 
 #include "policy/misses.h"
+#include "policy/sites.h"
 
 #include <string.h>
 
 const char *const planner_counted[COUNTED_MAX] = { [MEMORY] = "memory", [CPU] = "cpu" };
 
 const char planner_no_room[] = "no room";
+const char planner_no_disk[] = "does not reach the guest's disk";
 
 struct ask planner_ask(struct planner_guest *const *who, size_t n, const struct place_wish *wish)
 {
@@ -244,6 +246,15 @@ static void judge_company(const struct planner *p, const struct ask *a, struct v
 		}
 }
 
+const struct volume *planner_out_of_reach(const struct planner *p, const struct ask *a, uint32_t node)
+{
+	const struct volume *v = NULL;
+
+	for (size_t i = 0; p->scattered && !v && i < a->n; i++)
+		v = sites_out_of_reach(p->m, a->who[i]->record, p->nodes.v[node].id);
+	return v;
+}
+
 void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct verdict *v)
 {
 	const struct planner_node *n = &p->nodes.v[node];
@@ -254,6 +265,8 @@ void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct
 		v->out = "it is there already";
 	else if (n->closed)
 		*v = (struct verdict){ .out = n->closed, .line = n->closed_line, .terms = v->terms };
+	else if (planner_out_of_reach(p, a, node))
+		v->out = planner_no_disk;
 	else if (!a->cramped && planner_short(p, a, node, &room))
 		v->out = planner_no_room;
 	if (v->out)

@@ -97,6 +97,7 @@ struct planner {
 	const struct rules *source;
 	uint64_t index;			/* of @m, when this was in step with it; planner_follow */
 	int64_t now;
+	bool scattered;			/* some pool is not the same on all nodes */
 	VEC(struct planner_node) nodes;
 	struct map *guests;		/* name -> struct planner_guest */
 	planner_guests waiting;		/* to run, and nowhere; in no order */
@@ -174,7 +175,9 @@ struct room {
 	uint64_t overhead;	/* of @needed, what QEMU takes */
 };
 
-extern const char planner_no_room[];	/* struct verdict.out where that is why */
+extern const char planner_no_room[], planner_no_disk[];	/* struct verdict.out where that is why */
+/* A volume of one of the guests that @node does not reach, or NULL. */
+const struct volume *planner_out_of_reach(const struct planner *p, const struct ask *a, uint32_t node);
 struct ask planner_ask(struct planner_guest *const *who, size_t n, const struct place_wish *wish);
 void planner_measure(const struct planner *p, struct ask *a, uint32_t class);
 void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct verdict *v);

@@ -136,6 +136,9 @@ static void tell_watch(struct lvm_job *j, const struct err *err)
 
 static void tell_mark(struct lvm_job *j, const struct err *err)
 {
+	/* A group's UUID is random, so any sum of it tells two groups apart. */
+	for (const char *c = j->mark.identity; *c; c++)
+		j->mark.site = j->mark.site * 31 + (unsigned char)*c;
 	j->fn.marks(j->arg, err, &j->mark, err->code ? 0 : 1);
 }
 

@@ -88,21 +88,31 @@ static void test_loss(void **state)
 	arena_free(a);
 }
 
-/* Two of three nodes fail together: no majority is asked for here, only whether there would be room. */
-static void test_no_room(void **state)
+/* Two of three nodes fail together: there would be room, but no majority that could use it. */
+static void test_no_majority(void **state)
 {
 	struct arena *a = three();
-	uint32_t lost[] = { 1, 2 };
-	struct foretold f = tell(a, &(struct whatif){ .lost = lost, .n_lost = 2 });
-	size_t left = 0;
+	struct foretold f = tell(a, &(struct whatif){ .lost = (uint32_t[]){ 1, 2 }, .n_lost = 2 });
 
 	(void)state;
-	for (size_t i = 0; i < f.guests.n; i++)
-		left += f.guests.v[i].left;
-	assert_int_equal(left, 0);
+	assert_true(f.majority.missing);
+	assert_int_equal(f.steps.n, 0);
+	assert_true(guest(&f, "db1")->left);
 	foretold_free(&f);
-	arena_run(a, "big1", 600, 1);
-	f = tell(a, &(struct whatif){ .lost = lost, .n_lost = 2 });
+	arena_free(a);
+}
+
+/* One node of a pair goes on alone, since it can fence the other; but it has no room. */
+static void test_no_room(void **state)
+{
+	struct arena *a = arena_new(2, false);
+	struct foretold f;
+
+	(void)state;
+	arena_run(a, "db1", 600, 1);
+	arena_run(a, "big1", 600, 2);
+	f = tell(a, &(struct whatif){ .lost = (uint32_t[]){ 1 }, .n_lost = 1 });
+	assert_false(f.majority.missing);
 	assert_true(guest(&f, "db1")->left);
 	assert_true(strstr(guest(&f, "db1")->why, "no room") != NULL);
 	foretold_free(&f);
@@ -170,7 +180,8 @@ static void test_order(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_drain),	cmocka_unit_test(test_loss), cmocka_unit_test(test_no_room),
+		cmocka_unit_test(test_drain),	cmocka_unit_test(test_loss), cmocka_unit_test(test_no_majority),
+		cmocka_unit_test(test_no_room),
 		cmocka_unit_test(test_refused), cmocka_unit_test(test_sum),  cmocka_unit_test(test_order),
 	};
 

@@ -214,7 +214,7 @@ static void test_later(void **state)
 	f->away = true;
 	pass(f, 60);
 	assert_string_equal(f->mark.identity, OLD);
-	assert_int_equal(f->asked, 2);
+	assert_int_equal(f->asked, 12);
 	f->away = false;
 	pass(f, 60);
 	assert_string_not_equal(f->mark.identity, OLD);
@@ -251,6 +251,32 @@ static void test_group(void **state)
 	end(f);
 }
 
+/* The ledger follows what is mounted under the pool's path. */
+static void test_site(void **state)
+{
+	struct fix *f = begin("", "/srv/p/.domus-pool");
+	const struct pool *p = model_pool(f->a->m, "p");
+
+	(void)state;
+	f->mark.site = 7;
+	pass(f, 10);
+	assert_int_equal(p->sights.n, 0);
+	f->a->m->level = 5;
+	pass(f, 5);
+	assert_int_equal(p->sights.v[0].site, 7);
+	f->away = true;
+	pass(f, 35);
+	assert_int_equal(p->sights.v[0].site, 0);
+	f->away = false;
+	f->mark.site = 8;
+	pass(f, 10);
+	assert_int_equal(p->sights.v[0].site, 8);
+	buf_free(&f->said);
+	pass(f, 120);
+	assert_said(f, "");
+	end(f);
+}
+
 /* Its disks say nothing of themselves: it is asked once. */
 static void test_no_identity(void **state)
 {
@@ -269,7 +295,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_marks_once),  cmocka_unit_test(test_later),
 		cmocka_unit_test(test_not_ours),    cmocka_unit_test(test_group),
-		cmocka_unit_test(test_no_identity),
+		cmocka_unit_test(test_no_identity), cmocka_unit_test(test_site),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

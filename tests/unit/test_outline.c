@@ -128,6 +128,10 @@ static void test_refused(void **state)
 	} rows[] = {
 		{ "", "line 1" },
 		{ "[]", "outline" },
+		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":\"1G\"}]}", "\"guests\"[0] (a): \"memory_mib\" must be a whole number" },
+		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory\":1}]}", "\"guests\"[0] (a): there is no key \"memory\"" },
+		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":1,\"failures\":[{\"node\":\"n1\"}]}]}",
+		  "\"guests\"[0] (a): \"failures\"[0]: \"time_us\" is missing" },
 		{ "{\"format\":\"x\",\"version\":1,\"nodes\":[],\"guests\":[]}", "\"format\"" },
 		{ HEAD "\"nodes\":[],\"guests\":[],\"more\":1}", "more" },
 		{ HEAD "\"nodes\":{},\"guests\":[]}", "\"nodes\" must be an array" },

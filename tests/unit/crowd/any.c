@@ -69,6 +69,10 @@ static void some_history(struct model *m, struct guest *g, uint64_t *seed)
 		g->last_move = (struct last_move){ .index = 1,
 						   .downtime_ms = maybe_number(seed, 1000),
 						   .total_ms = maybe_number(seed, 100000) };
+	if (m->level >= 5 && maybe(seed))
+		vec_push(&g->misses, (struct move_miss){ n->id, 1, maybe_time(seed) });
+	if (m->level >= 5 && maybe(seed))
+		g->home = n->id;
 	if (g->owner.node && maybe(seed))
 		vec_push(&g->reasons, (struct reason){ .index = g->owner.epoch,
 						       .time_us = 1 + maybe_time(seed) });
@@ -107,6 +111,7 @@ static void some_disks(struct model *m, struct guest *g, uint32_t i)
 		v->name[0] = (char)('a' + 2 * i + k);
 		STRCPY(v->format, formats[k]);
 		v->state = VOLUME_READY;
+		v->site = m->level >= 5 ? i % 3 : 0;
 		volume_key(v->pool, v->name, key);
 		map_put(m->volumes, key, v);
 		vec_push(&g->volumes,
@@ -139,6 +144,19 @@ static void any_guest(struct model *m, uint32_t i, uint64_t *seed)
 	some_history(m, g, seed);
 }
 
+static void any_pool(struct model *m, uint64_t *seed)
+{
+	struct pool *p = mem_new(struct pool);
+	struct map_iter it = { 0 };
+	const struct node *n;
+
+	STRCPY(p->name, "default");
+	map_put(m->pools, p->name, p);
+	while ((n = map_next(m->nodes, &it)))
+		if (m->level >= 5 && maybe(seed))
+			vec_push(&p->sights, (struct pool_sight){ n->id, maybe_number(seed, 2) });
+}
+
 struct model *crowd_any(uint64_t seed)
 {
 	static const char *const policies[] = { "", "prefer g* on node where gpu > 0 weight 50\n" };
@@ -153,6 +171,8 @@ struct model *crowd_any(uint64_t seed)
 	m->time_us = 1 + maybe_time(&seed);
 	for (uint32_t i = 0; i < nodes; i++)
 		any_node(m, i, &seed);
+	any_pool(m, &seed);
+	m->disarmed.index = maybe(&seed);
 	for (uint32_t i = 0; i < guests; i++)
 		any_guest(m, i, &seed);
 	if (maybe(&seed))

@@ -1,0 +1,60 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Which nodes reach which volumes. */
+#include "sites.h"
+
+const struct pool_sight *sites_sight(const struct pool *p, uint32_t node)
+{
+	const struct pool_sight *s;
+
+	vec_each(s, &p->sights)
+		if (s->node == node)
+			return s;
+	return NULL;
+}
+
+size_t sites_count(const struct model *m, const struct pool *p, uint32_t site)
+{
+	const struct pool_sight *s;
+	size_t n = 0;
+
+	vec_each(s, &p->sights)
+		n += site && s->site == site && model_node(m, s->node);
+	return n;
+}
+
+bool sites_differ(const struct model *m, const struct pool *p)
+{
+	const struct pool_sight *s;
+	uint32_t site = 0;
+
+	vec_each(s, &p->sights) {
+		if (!model_node(m, s->node))
+			continue;
+		if (!s->site || (site && s->site != site))
+			return true;
+		site = s->site;
+	}
+	return false;
+}
+
+/* A site that no node finds any more was moved or marked anew: the volume can be in any other. */
+bool sites_reach(const struct model *m, const struct volume *v, uint32_t node)
+{
+	const struct pool *p = model_pool(m, v->pool);
+	const struct pool_sight *s = p ? sites_sight(p, node) : NULL;
+
+	return !s || (s->site && (s->site == v->site || !sites_count(m, p, v->site)));
+}
+
+const struct volume *sites_out_of_reach(const struct model *m, const struct guest *g, uint32_t node)
+{
+	const struct guest_volume *used;
+
+	vec_each(used, &g->volumes) {
+		const struct volume *v = model_volume(m, used->pool, used->name);
+
+		if (v && g->owner.node != node && !sites_reach(m, v, node))
+			return v;
+	}
+	return NULL;
+}

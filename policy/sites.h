@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Which nodes reach which volumes. A pool's path can lead to one folder that all nodes share, to a
+ * folder of each node's own disk, or on some nodes to nothing. Each folder or volume group has a
+ * number, its site, and each agent tells the ledger which site it finds. A volume lies in one site.
+ *
+ * Only knowledge keeps a guest from a node: a node that has not looked reaches everything. */
+#ifndef DOMUS_POLICY_SITES_H
+#define DOMUS_POLICY_SITES_H
+
+#include "policy/model.h"
+
+/* What @node has found; NULL: it has not looked. */
+const struct pool_sight *sites_sight(const struct pool *p, uint32_t node);
+/* How many nodes of the cluster find @site. Site 0 is found by none. */
+size_t sites_count(const struct model *m, const struct pool *p, uint32_t site);
+/* Whether a node lacks the pool, or two nodes find different sites. */
+bool sites_differ(const struct model *m, const struct pool *p);
+
+bool sites_reach(const struct model *m, const struct volume *v, uint32_t node);
+/* The first volume of @g that @node does not reach, or NULL. An owner has all of them open. */
+const struct volume *sites_out_of_reach(const struct model *m, const struct guest *g,
+					uint32_t node);
+
+#endif
