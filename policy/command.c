@@ -2,6 +2,7 @@
  * Commands: their names, and what they own. */
 #include "command.h"
 
+#include "policy/lang/lang.h"
 #include "policy/records.h"
 #include "policy/rows.h"
 
@@ -81,12 +82,24 @@ static bool is_new_pool(const struct command *c)
 	return c->kind == CMD_POOL_DEFINE && (!strcmp(c->detail, "lvm") || !strcmp(c->detail, "nbd") || !strcmp(c->detail, "iscsi"));
 }
 
+/* A text with errors waits too: agents of different versions would refuse it in different words. */
+static uint32_t policy_level(const char *text)
+{
+	_cleanup_(rules_freep) struct rules *rules = NULL;
+	struct problems problems = { 0 };
+	int rc = rules_parse(text, strlen(text), &problems, &rules);
+
+	problems_free(&problems);
+	return rc < 0 ? 5 : rules_level(rules);
+}
+
 uint32_t command_level(const struct command *c)
 {
 	const uint32_t levels[] = {
 		c->kind >= 0 && c->kind < COMMAND_KIND_MAX ? kinds[c->kind].level : 0,
 		record_level(&command_record, c),
 		c->guest ? record_level(&guest_record, c->guest) : 0,
+		c->policy ? policy_level(c->policy) : 0,
 		is_new_pool(c) ? 4 : 0,
 		c->kind == CMD_REPORT_ENDED && c->cause == END_NODE_DOWN ? 5 : 0,
 	};

@@ -58,6 +58,12 @@ void plan_drain(struct planner *p, const uint32_t *nodes, size_t n, struct plan 
 /* All that runs where a rule forbids it, as after a change of the rules: to where it may be. */
 void plan_obey(struct planner *p, struct plan *ret);
 
+/*
+ * For a guest that cannot start where its company is: a node that takes them all, or 0. A node on which the guest has failed within the last day is
+ * none, unless @anew: a guest that can start nowhere must not drag the others round.
+ */
+uint32_t plan_refuge(struct planner *p, const char *guest, bool anew);
+
 /* What follows when these nodes fail together, and are proven off. */
 void plan_fail(struct planner *p, const uint32_t *nodes, size_t n, struct plan *ret);
 
@@ -67,8 +73,10 @@ void plan_fail(struct planner *p, const uint32_t *nodes, size_t n, struct plan *
  * be cheaper both ways.
  */
 uint32_t plan_spread(const struct planner *p);
-/* The node on which one guest would save that much; 0: none. */
+/* The node on which a guest with its company would save that much; 0: none. */
 uint32_t plan_better(struct planner *p, const char *guest, uint32_t gain);
+/* The weights of the wishes of a guest and its company that @node does not grant; 0 too where they cannot be on @node. */
+uint32_t plan_wishes_denied(struct planner *p, const char *guest, uint32_t node);
 void plan_balance(struct planner *p, uint32_t gain, size_t max, struct plan *ret);
 
 #endif

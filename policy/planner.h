@@ -41,6 +41,12 @@ struct place_wish {
  */
 uint32_t planner_place(struct planner *p, const char *guest, const struct place_wish *wish, char *ret_why);
 
+/* A guest's company: the guest itself first, then all guests that have a node and must be on one node with it. The caller frees @ret. */
+typedef VEC(const struct guest *) guest_company;
+void planner_company(const struct planner *p, const char *guest, guest_company *ret);
+/* As planner_place, for the whole company. */
+uint32_t planner_place_company(struct planner *p, const char *guest, const struct place_wish *wish, char *ret_why);
+
 /* Whether it could begin to go there now; @joint: with all who must be on one node with it, wherever they are. */
 bool planner_can_go(struct planner *p, const char *guest, uint32_t node, bool joint);
 

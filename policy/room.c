@@ -81,39 +81,38 @@ bool room_counts_overhead(const struct model *m, const struct guest *g, uint32_t
 	return m->level >= 5 && (g->owner.node || g->last_node != node);
 }
 
-/* Promised to guests that are owned there, or on their way to it. */
-static uint64_t used_at(const struct model *m, uint32_t node, const char *resource)
-{
-	struct map_iter it = { 0 };
-	const struct guest *g;
-	uint64_t used = 0;
+typedef VEC(const struct guest *) lodgers;
 
-	while (node && (g = map_next(m->guests, &it)))
-		if (g->owner.node == node || guest_coming_to(g) == node)
-			used += room_needed(g, resource);
-	return used;
-}
-
-static bool fits(const struct model *m, const room_rules *rules, const struct node *n, const struct guest *g,
+/* @there: the guests that are owned at @n or on their way to it, and @g. */
+static bool fits(const struct model *m, const room_rules *rules, const struct node *n, const struct guest *g, const lodgers *there,
 		 const char *resource)
 {
-	uint64_t has = room_has(rules, n, resource), more = 0;
+	bool overhead = !strcmp(resource, "memory") && room_counts_overhead(m, g, n->id);
+	uint64_t needed = 0;
 
-	if (!strcmp(resource, "memory") && room_counts_overhead(m, g, n->id))
-		more = room_overhead_at(m, n->id) + room_overhead(m, g);
-	return has == ROOM_ENDLESS || used_at(m, n->id, resource) + room_needed(g, resource) + more <= has;
+	for (size_t i = 0; i < there->n; i++)
+		needed += room_needed(there->v[i], resource) + (overhead ? room_overhead(m, there->v[i]) : 0);
+	return needed <= room_has(rules, n, resource);
 }
 
 bool room_for(const struct model *m, const struct node *n, const struct guest *g)
 {
+	struct map_iter it = { 0 };
 	room_rules rules = { 0 };
+	const struct guest *other;
 	const struct need *need;
+	lodgers there = { 0 };
 	bool room;
 
+	vec_push(&there, g);
+	while ((other = map_next(m->guests, &it)))
+		if (other->owner.node == n->id || guest_coming_to(other) == n->id)
+			vec_push(&there, other);
 	room_rules_of(m->rules, &rules);
-	room = fits(m, &rules, n, g, "memory") && fits(m, &rules, n, g, "cpu");
+	room = fits(m, &rules, n, g, &there, "memory") && fits(m, &rules, n, g, &there, "cpu");
 	vec_each(need, &g->needs)
-		room = room && fits(m, &rules, n, g, need->name);
+		room = room && fits(m, &rules, n, g, &there, need->name);
 	vec_free(&rules);
+	vec_free(&there);
 	return room;
 }

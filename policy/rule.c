@@ -39,6 +39,7 @@ static const char *const rule_then_names[RULE_THEN_MAX] = {
 	[THEN_MIGRATE] = "migrate",
 	[THEN_STOP] = "stop",
 	[THEN_WAIT] = "wait",
+	[THEN_HOME] = "home",
 };
 TABLE_DEFINE(rule_then, enum rule_then, RULE_THEN_MAX)
 
@@ -55,6 +56,14 @@ bool rule_equal(const struct rule *a, const struct rule *b)
 	       a->weight == b->weight && a->count == b->count && a->per_node == b->per_node && a->percent == b->percent &&
 	       a->mib_per_s == b->mib_per_s && a->number == b->number && a->seconds == b->seconds && a->until == b->until &&
 	       a->then == b->then && window_equal(&a->window, &b->window);
+}
+
+uint32_t rules_level(const struct rules *r)
+{
+	for (size_t i = 0; r && i < r->v.n; i++)
+		if (r->v.v[i].then == THEN_HOME)
+			return 5;
+	return 4;
 }
 
 const struct rule *rules_first(const struct rules *r, enum rule_kind kind)

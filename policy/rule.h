@@ -92,6 +92,7 @@ enum rule_then {
 	THEN_MIGRATE,	/* of SHUTDOWN: live, the node waits for it */
 	THEN_STOP,	/* of SHUTDOWN: asked to stop, and started elsewhere */
 	THEN_WAIT,	/* of SHUTDOWN: asked to stop, and started there again when the node is back */
+	THEN_HOME,	/* of FAILBACK: to the node that the guest had to leave, not to the cheapest; since level 5 */
 	RULE_THEN_MAX,
 	RULE_THEN_INVALID = -1
 };
@@ -131,6 +132,8 @@ struct rules {
 /* The first rule of this kind, the window of this name; NULL: there is none. @r NULL: no rules. */
 const struct rule *rules_first(const struct rules *r, enum rule_kind kind);
 const struct window *rules_window(const struct rules *r, const char *name);
+/* The ledger level from which all agents can read these rules. */
+uint32_t rules_level(const struct rules *r);
 void rules_free(struct rules *r);	/* accepts NULL */
 void rules_freep(struct rules **r);
 

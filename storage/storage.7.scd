@@ -50,6 +50,11 @@ one that is deleted may be what a guest runs with. So a place says that it is a 
 
 A folder may have been left by a cluster that is no more. The refusal names the file then; remove that file, and the folder can be a pool again. Remove it in no other case.
 
+The same file holds a random number, by which the cluster tells one folder that nodes share from a folder of each node's own disk, or from the empty mount point of a share that is
+not mounted. Each agent reads it every 30 s, and every 5 to 10 s while the folder is missing; of a volume group it takes the UUID. *domus pool list* shows the result. A volume lies where it
+was made, or where its guest has first run with it. Guests are started, migrated and foretold only on nodes that reach their volumes, and a new volume is made in the folder that most nodes
+share. Do not copy the file to another node's own folder. Whether a node reaches an NBD or iSCSI server is not known beforehand.
+
 # POOLS OF THE KIND dir
 
 The volume _NAME_ is the plain file _NAME.raw_ or _NAME.qcow2_ in the pool's folder, by its format; a file with the other ending is not the volume, and *pool check* names it as

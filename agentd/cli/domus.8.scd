@@ -115,7 +115,8 @@ code 4). What would be done without the order or the loss too is marked "anyway"
 	The node does not come back in this: guests that wait for it are among those that would not run.
 
 *plan fail* _NODE_[,_NODE_]... [*--from* _FILE_] [*--rules* _FILE_]
-	The loss of these nodes at the same time. Whether the rest has the majority is not asked.
+	The loss of these nodes at the same time. If the other nodes would have no majority, nothing would be restarted: the plan says so
+	(*majority* in JSON), with exit code 4.
 
 *plan start* _GUEST_ [*--on* _NODE_] [*--force*] [*--apply*] [*--from* _FILE_] [*--rules* _FILE_]
 	Where it would start. *--force*: as with *guest start*.
@@ -130,7 +131,7 @@ With *--apply* the plan is ordered as well, unless a guest or a node has changed
 *--from* _FILE_ plans for the cluster of an outline, without any agent; "-" is the standard input. *--rules* _FILE_ plans with these rules in place of those in force.
 
 *capacity* [_FACT_] [*--losses* _N_] [*--rules* _FILE_] [*--from* _FILE_]
-	Which nodes may fail, alone or _N_ of them together, and whose guests would find no room then (exit code 4). _FACT_ asks for places: all
+	Which nodes may fail, alone or _N_ of them together, and which guests would stay down for lack of room, of their disks or of the majority (exit code 4). _FACT_ asks for places: all
 	nodes of one *rack* fail at once. Without these words it asks for what a *reserve* rule keeps free.
 
 *export*
@@ -300,10 +301,12 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 *guest migrate* _GUEST_ [_NODE_] [*--no-wait*]
 	Moves it to another node while it runs; the cluster chooses which if none is given. A migration
 	that fails leaves it running where it was. How long the last one took, and how long the guest stood
-	still for it, *guest show* tells too (*last_move* in JSON).
+	still for it, *guest show* tells too (*last_move* in JSON). Guests that a rule keeps *together* with it
+	go along, and the command waits for all of them.
 
 *guest clear* _GUEST_
 	Forgets what has failed before: a guest that is *held* is tried anew, others may come back to a node where they had failed.
+	A guest that waits because its disks lie on a lost node is tried on the other nodes: say this once you have restored the disks there.
 
 *guest console* _GUEST_
 	Its serial console, on the node where it runs; elsewhere that node is named. *Ctrl-]* ends.
@@ -387,7 +390,8 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 
 *pool list*, *pool show* _POOL_
 	SIZE and FREE are those of the pool's place, whatever else uses it; PROMISED is what all its volumes and snapshots may come to take. An
-	event tells when a pool is more than 80, 90 and 95 % full.
+	event tells when a pool is more than 80, 90 and 95 % full. SHARED BY names the nodes that have the pool; "n1,n2 | n3" means that n3
+	finds a folder of its own under that path.
 	While a node changes a volume group, *--json* says which one ("lock"), since when, and which node waits for it.
 
 *pool create* _NAME_ _PATH_

@@ -15,6 +15,7 @@
 /* What is known of a migration from one look to the next. */
 struct trip {
 	char from[64]; /* where it ran before */
+	const char *to; /* of a guest that goes with the first: where that one is now */
 	uint64_t sent_bytes;
 	int64_t sent_us;
 	uint64_t rate; /* bytes/s between the last two looks */
@@ -60,7 +61,7 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 {
 	const json_t *g = r->result;
 	struct trip *t = f->ctx;
-	bool elsewhere = *cli_str(g, "node") && !is(g, "node", t->from);
+	bool elsewhere = t->to ? is(g, "node", t->to) : *cli_str(g, "node") && !is(g, "node", t->from);
 
 	if (cli_bool(g, "wants_move") || is(g, "state", "migrating")) {
 		say_progress(f, json_object_get(g, "move"), text);
@@ -93,6 +94,30 @@ static void report(const struct follow *f, const struct reply *r)
 		buf_str(&line, show_reason(guest));
 	text_safe(&safe, buf_cstr(&line));
 	fprintf(f->cli->io->out, "%s\n", buf_cstr(&safe));
+}
+
+/* Waits for the guests that must be together with @first, which has arrived. */
+static int follow_company(struct follow *f, const json_t *first)
+{
+	struct trip *t = f->ctx;
+	json_t *name;
+	size_t i;
+	int ret = 0;
+
+	t->to = cli_str(first, "node");
+	json_array_foreach(json_object_get(first, "together"), i, name) {
+		struct reply r = { 0 };
+
+		f->name = json_string_value(name);
+		t->sent_us = 0;
+		ret = follow(f, &r);
+		if (ret == 0 && !cli_flag(f->cli, OPT_JSON))
+			report(f, &r);
+		reply_clear(&r);
+		if (ret)
+			break;
+	}
+	return ret;
 }
 
 /* Where it is before. */
@@ -136,6 +161,8 @@ int guest_migrate(struct cli *cli)
 		f.since = (uint64_t)cli_int(r.result, "index");
 		reply_clear(&r);
 		ret = follow(&f, &r);
+		if (ret == 0)
+			ret = follow_company(&f, r.result);
 		if (ret == 0)
 			report(&f, &r);
 	}

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that show guests. */
 #include "api_priv.h"
+#include "policy/planner.h"
 #include "policy/room.h"
 
 #include "base/mem.h"
@@ -162,6 +163,31 @@ void api_guest_list(void *ctx, struct call *call)
 	call_answer(call);
 }
 
+static bool is_tied(const struct rules *rules, const struct guest *g)
+{
+	for (size_t i = 0; rules && i < rules->v.n; i++)
+		if (rules->v.v[i].kind == RULE_TOGETHER && !rules->v.v[i].weight && set_holds(rules->v.v[i].guests, g))
+			return true;
+	return false;
+}
+
+/* The guests that a person's order would migrate with @g. */
+static void company_json(const struct model *m, const struct guest *g, struct jsonw *j)
+{
+	_cleanup_(planner_freep) struct planner *p = NULL;
+	guest_company all = { 0 };
+
+	if (m->level >= 5 && is_tied(m->rules, g)) {
+		p = planner_new(m, m->rules, m->time_us);
+		planner_company(p, g->name, &all);
+	}
+	jsonw_array(j);
+	for (size_t i = 1; i < all.n; i++)
+		jsonw_str(j, all.v[i]->name);
+	jsonw_array_end(j);
+	vec_free(&all);
+}
+
 void api_guest_show(void *ctx, struct call *call)
 {
 	struct api *api = ctx;
@@ -181,6 +207,7 @@ void api_guest_show(void *ctx, struct call *call)
 	api_facts_json(j, &g->facts);
 	jsonw_key(j, "failures");
 	failures_json(m, g, j);
+	api_node_json(j, "home", m, g->home);
 	jsonw_key(j, "last_move");
 	last_move_json(m, &g->last_move, j);
 	jsonw_kv_u64(j, "operation", g->operation);
@@ -193,6 +220,8 @@ void api_guest_show(void *ctx, struct call *call)
 	jsonw_key(j, "spec");
 	jsonw_raw(j, g->spec ? g->spec : "null");
 	jsonw_kv_u64(j, "stop_timeout_s", g->stop_timeout_s);
+	jsonw_key(j, "together");
+	company_json(m, g, j);
 	api_id_json(j, "uuid", &g->uuid);
 	jsonw_key(j, "volumes");
 	volumes_json(m, g, j);

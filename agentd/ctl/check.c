@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "policy/room.h"
+#include "policy/sites.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -317,10 +318,27 @@ static void check_pools(const struct check_facts *f, findings *ret)
 	}
 }
 
+static void check_shared(const struct check_facts *f, findings *ret)
+{
+	static const struct advice advice = {
+		SEVERITY_WARNING, "a guest migrates and is recovered only among the nodes that reach its disks",
+		"see SHARED BY in 'domus pool list', and mount the same storage under that path on all nodes"
+	};
+	char about[2 * MODEL_NAME_MAX];
+	struct map_iter it = { 0 };
+	const struct pool *p;
+
+	while ((p = map_next(f->model->pools, &it))) {
+		snprintf(about, sizeof(about), "pool %s", p->name);
+		if (sites_differ(f->model, p))
+			finding_add(ret, &advice, about, "not all nodes share %.200s", p->path);
+	}
+}
+
 static void (*const checks[])(const struct check_facts *, findings *) = {
 	check_current, check_corosync, check_crypto, check_links,  check_ring,
 	check_token,   check_consensus, check_voters, check_joined, check_fence,
-	check_versions, check_memory, check_pools,	check_host,
+	check_versions, check_memory, check_pools,	check_shared, check_host,
 };
 
 void check_all(const struct check_facts *f, findings *ret)

@@ -132,7 +132,8 @@ METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node 
 
 METHOD(GUEST_LIST, guest_list, "guest.list", READ, "[GUEST]")
 METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
-       "GUEST and {uuid, revision, spec, epoch, facts, volumes, reasons, failures, stop_timeout_s, "
+       "GUEST and {home, together:[guest], uuid, revision, spec, epoch, facts, volumes, reasons, "
+       "failures, stop_timeout_s, "
        "operation, domain, last_move}, where last_move is null or "
        "{from, to, total_ms, downtime_ms, index, time_us} of the last migration that succeeded",
        NEEDS(NAME, name))

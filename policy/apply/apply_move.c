@@ -95,6 +95,7 @@ int apply_move_begin(struct model *m, const struct command *c, struct err *ret_e
 				 .began_us = m->time_us,
 				 .drain = !g->wants_move };
 	g->move.deadline_us = m->time_us + ha_conf_default.move_deadline_us;
+	guest_remember_home(m, g);
 	g->wants_move = false;
 	g->wanted_node = 0;
 	operation_order(m, g, OP_PREPARE_IN, &g->move.target);
@@ -227,6 +228,8 @@ void move_activated(struct model *m, struct guest *g, const struct operation *op
 	g->move_failures = 0;
 	g->move_retry_us = 0;
 	miss_forget(g, g->owner.node);
+	if (!g->move.drain)
+		g->home = 0;	/* a person wants it here */
 	g->last_move = (struct last_move){ .from = g->move.from,
 					   .to = g->owner.node,
 					   .downtime_ms = g->move.downtime_ms,

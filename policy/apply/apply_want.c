@@ -56,6 +56,8 @@ static int check_fits(const struct model *m, const struct guest *g, const struct
 	node = planner_place(p, g->name, &anew, why);
 	if (!node && others_can_leave(p, g, c->node))
 		return 0;
+	if (!node && !c->node && m->level >= 5 && plan_refuge(p, g->name, true))
+		return 0;
 	if (!node)
 		return err_set(ret_err, -ENOSPC, "start %s: it fits on no node: %s", g->name, why);
 	planner_promise(p, g->name, node);
@@ -112,6 +114,7 @@ static int want_running(struct model *m, struct guest *g, const struct command *
 		g->wanted_node = c->node;
 		vec_clear(&g->failures);
 		g->ran = false;
+		g->home = 0;
 	}
 	g->resume_retry_us = 0;
 	g->desired = DESIRED_RUNNING;
@@ -222,11 +225,49 @@ static int check_target(const struct model *m, const struct guest *g, uint32_t n
 	return 0;
 }
 
+/* @all is the company of the guest that the person has named. Either all of it is to go, or none. */
+static int migrate_company(struct model *m, struct planner *p, const guest_company *all, const struct command *c, struct err *ret_err)
+{
+	const struct guest *first = all->v[0];
+	char why[MODEL_TEXT_MAX];
+	uint32_t node = planner_place_company(p, first->name, &(struct place_wish){ c->node, first->owner.node, false }, why);
+	struct err err;
+
+	if (!node)
+		return err_set(ret_err, -ENOSPC, "migrate %s refused: it fits on no other node: %s", first->name, why);
+	for (size_t i = 1; i < all->n; i++)
+		if (all->v[i]->owner.node != node && check_movable(m, all->v[i], &err) < 0)
+			return err_set(ret_err, err.code, "%s must be together with %s: %s", first->name, all->v[i]->name, err.text);
+	for (size_t i = 0; i < all->n; i++) {
+		struct guest *g = model_guest(m, all->v[i]->name);
+
+		if (g->owner.node == node)
+			continue;
+		g->wants_move = true;
+		g->wanted_node = node;
+		note_wish(m, g, c, i ? SAY("is to migrate with ", first->name) : "is to migrate");
+	}
+	return 0;
+}
+
+static int migrate_alone(struct model *m, struct planner *p, struct guest *g, const struct command *c, struct err *ret_err)
+{
+	char why[MODEL_TEXT_MAX];
+
+	if (!planner_place(p, g->name, &(struct place_wish){ c->node, g->owner.node, false }, why))
+		return err_set(ret_err, -ENOSPC, "migrate %s refused: it fits on no other node: %s",
+			       g->name, why);
+	g->wants_move = true;
+	g->wanted_node = c->node;
+	note_wish(m, g, c, "is to migrate");
+	return 0;
+}
+
 int apply_guest_migrate(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
 	_cleanup_(planner_freep) struct planner *p = NULL;
-	char why[MODEL_TEXT_MAX];
+	guest_company company = { 0 };
 	int rc;
 
 	if (!g)
@@ -237,11 +278,9 @@ int apply_guest_migrate(struct model *m, const struct command *c, struct err *re
 	if (rc < 0)
 		return rc;
 	p = planner_new(m, m->rules, m->time_us);
-	if (!planner_place(p, g->name, &(struct place_wish){ c->node, g->owner.node, false }, why))
-		return err_set(ret_err, -ENOSPC, "migrate %s refused: it fits on no other node: %s",
-			       g->name, why);
-	g->wants_move = true;
-	g->wanted_node = c->node;
-	note_wish(m, g, c, "is to migrate");
-	return 0;
+	if (m->level >= 5)
+		planner_company(p, g->name, &company);
+	rc = company.n > 1 ? migrate_company(m, p, &company, c, ret_err) : migrate_alone(m, p, g, c, ret_err);
+	vec_free(&company);
+	return rc;
 }

@@ -38,6 +38,7 @@ static void act_settle(struct model *m, struct guest *g)
 static void act_release(struct model *m, struct guest *g)
 {
 	act_settle(m, g);
+	guest_remember_home(m, g);
 	if (m->level >= 5 && g->owner.node)
 		g->last_node = g->owner.node;
 	g->owner = (struct owner){ 0 };
@@ -199,6 +200,8 @@ static void guest_set_state(struct model *m, struct guest *g, enum guest_state n
 	g->state = next;
 	if (next == GUEST_RUNNING)
 		g->ran = true;
+	if (next == GUEST_RUNNING && g->home == g->owner.node)
+		g->home = 0;
 }
 
 int guest_happens(struct model *m, struct guest *g, enum guest_event ev, const char *why,

@@ -62,6 +62,14 @@ const char *guest_last_reason(const struct guest *g)
 	return g->reasons.n ? g->reasons.v[g->reasons.n - 1].text : "";
 }
 
+void guest_remember_home(const struct model *m, struct guest *g)
+{
+	const struct node *n = model_node(m, g->owner.node);
+
+	if (m->level >= 5 && n && !g->home && (n->state != NODE_ONLINE || g->state == GUEST_LOST))
+		g->home = n->id;
+}
+
 void guest_failure(struct model *m, struct guest *g, uint32_t node, bool start)
 {
 	struct failure f = { .node = node, .time_us = m->time_us, .start = start };

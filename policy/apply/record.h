@@ -32,4 +32,7 @@ void operation_remove(struct model *m, uint64_t id); /* 0 and unknown ids are fi
 /* The guest has none under way any more. */
 void operation_end(struct model *m, struct guest *g);
 
+/* @g is about to leave its owner. If that node is drained or gone, and the guest has no home elsewhere, that node is its home. */
+void guest_remember_home(const struct model *m, struct guest *g);
+
 #endif

@@ -60,6 +60,7 @@ static void decide(struct ha_round *r)
 	if (!ha_nodes_follow_rules(r)) /* a node that changes comes first: the rest has to know which nodes take guests */
 		decide_rest(r);
 	vec_free(&r->fenced);
+	vec_free(&r->starts);
 	vec_free(&r->moves.ends);
 	vec_free(&r->node_rules);
 }

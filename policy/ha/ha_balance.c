@@ -8,9 +8,6 @@
 
 #include <string.h>
 
-/* What a guest has to save, in per mille of load, before it pays to move it. Two nodes that are as good as equal must not swap. */
-#define GAIN 30
-
 /* ---- hard rules that have come to be broken: by a new rule, a new fact ---- */
 
 static struct line mend_why(struct ha_round *r, const struct plan_step *s)
@@ -43,70 +40,6 @@ static bool mend(struct ha_round *r)
 		ha_look_when_rested(r);
 	plan_free(&plan);
 	return last;
-}
-
-/* ---- failback ---- */
-
-/* Since when it is where it is, and as it is: its last reason tells. */
-static int64_t at_rest_since(const struct guest *g)
-{
-	return g->reasons.n ? g->reasons.v[g->reasons.n - 1].time_us : 0;
-}
-
-/*
- * Whether a better node can have been missed when @g was placed: it was not there, or the rules were others. Nothing else is a cause to go
- * back: what changes by guests that come and go is balance's business, and would make them go round for ever.
- */
-static bool was_missed(const struct ha_round *r, const struct guest *g, int64_t since_us)
-{
-	return since_us >= guest_placed_us(g) || (r->m->policies.n && r->m->policies.v[r->m->policies.n - 1].index > g->owner.epoch);
-}
-
-/* Neither the guest nor the node that it goes back to has seen a change for so long. */
-static bool fail_back(struct ha_round *r, const struct guest *g, const struct rule *rule, int64_t last_came_us)
-{
-	int64_t wait = rule->seconds * US_PER_S;
-	const struct node *n;
-	const struct move_miss *miss;
-
-	vec_each(miss, &g->misses)
-		ha_look_again_at(r, miss->until_us);	/* then that node counts again: look at it anew */
-	if (!ha_may_move(r, g) || !was_missed(r, g, last_came_us) ||
-	    !set_holds(rule->guests, g) || !ha_wait_until(r, at_rest_since(g) + wait))
-		return false;
-	n = model_node(r->m, plan_better(ha_planner(r), g->name, GAIN));
-	if (!n || !was_missed(r, g, n->since_us) || !ha_wait_until(r, n->since_us + wait))
-		return false;
-	ha_move(r, g, n->id, SAY("it is better off there, line ", NUM(rule->line)), "");
-	return true;
-}
-
-static int64_t last_came(const struct ha_round *r)
-{
-	struct map_iter it = { 0 };
-	const struct node *n;
-	int64_t last = 0;
-
-	while ((n = map_next(r->m->nodes, &it)))
-		if (n->state == NODE_ONLINE && n->since_us > last)
-			last = n->since_us;
-	return last;
-}
-
-static bool fail_back_any(struct ha_round *r)
-{
-	int64_t last_came_us = last_came(r);
-	struct map_iter it = { 0 };
-	const struct rule *rule;
-	const struct guest *g;
-
-	if (!rules_first(r->m->rules, RULE_FAILBACK))
-		return false;
-	while ((g = map_next(r->m->guests, &it)))
-		vec_each(rule, &r->m->rules->v)
-			if (rule->kind == RULE_FAILBACK && fail_back(r, g, rule, last_came_us))
-				return true;
-	return false;
 }
 
 /* ---- loads ---- */
@@ -145,7 +78,7 @@ static void plan_whole(struct ha_round *r, size_t max, struct plan *ret)
 {
 	do {
 		plan_free(ret);
-		plan_balance(ha_planner(r), GAIN, max, ret);
+		plan_balance(ha_planner(r), HA_GAIN, max, ret);
 	} while (!can_begin(r, ret) && --max > 0);
 	if (!max)
 		plan_free(ret);
@@ -190,6 +123,6 @@ void ha_guests_balance(struct ha_round *r)
 
 	if (!r->m->rules || r->m->disarmed.index || ha_moves(r) || r->out->commands.n)
 		return;
-	if (!mend(r) && !any_lost(r) && !fail_back_any(r) && rule)
+	if (!mend(r) && !any_lost(r) && !ha_fail_back(r) && rule)
 		balance(r, rule);
 }

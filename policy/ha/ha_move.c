@@ -75,6 +75,41 @@ void ha_move(struct ha_round *r, const struct guest *g, uint32_t node, const cha
 		    *why ? SAY("from ", from, " to ", to, ": ", what, " (", why, ")") : SAY("from ", from, " to ", to, ": ", what));
 }
 
+static bool is_ordered_about(const struct ha_round *r, const struct guest *g)
+{
+	const struct command *c;
+
+	vec_each(c, &r->out->commands)
+		if (!strcmp(c->reads[0].guest, g->name))
+			return true;
+	return false;
+}
+
+bool ha_move_company(struct ha_round *r, const struct guest *g, uint32_t node, const char *what)
+{
+	size_t before = r->out->commands.n, first = g->owner.node ? 0 : 1;
+	guest_company all = { 0 };
+	bool can = true;
+
+	planner_company(ha_planner(r), g->name, &all);
+	for (size_t i = first; can && i < all.n; i++)
+		can = ha_may_move(r, all.v[i]) && !all.v[i]->wants_move && !is_ordered_about(r, all.v[i]) &&
+		      !ha_drains_wait(r, all.v[i]->owner.node) && ha_wait_until(r, miss_until(all.v[i], node));
+	for (size_t i = first; can && i < all.n; i++)
+		if (all.v[i]->owner.node != node)
+			ha_move(r, all.v[i], node, i && !first ? SAY("it goes with ", g->name) : what, "");
+	vec_free(&all);
+	return r->out->commands.n > before;
+}
+
+/* From level 5 on a person's order is for the guest's whole company (apply_want.c). */
+static uint32_t place_wanted(struct ha_round *r, const struct guest *g, char ret_why[MODEL_TEXT_MAX])
+{
+	const struct place_wish wish = { g->wanted_node, g->owner.node, false };
+
+	return (r->m->level >= 5 ? planner_place_company : planner_place)(ha_planner(r), g->name, &wish, ret_why);
+}
+
 static void wait_for_others(struct ha_round *r, const struct guest *g, uint32_t limit)
 {
 	ha_say(r, CMD_GUEST_WAITS, g,
@@ -88,7 +123,7 @@ static void begin_wanted(struct ha_round *r, const struct guest *g)
 
 	if (!g->wants_move || !ha_may_move(r, g))
 		return;
-	node = planner_place(ha_planner(r), g->name, &(struct place_wish){ g->wanted_node, g->owner.node, false }, why);
+	node = place_wanted(r, g, why);
 	limit = node ? ha_limit(r, g->owner.node, node) : 0;
 	if (limit)
 		wait_for_others(r, g, limit);

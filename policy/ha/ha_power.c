@@ -5,6 +5,9 @@
 
 #include "policy/shutdown.h"
 
+#define STARTS_LEAST 2			/* at once, on the smallest node */
+#define START_BUSY_US (5 * US_PER_S)	/* a start that takes longer waits for something, and holds up no other */
+
 static const struct operation *operation_of(const struct ha_round *r, const struct guest *g)
 {
 	return model_operation(r->m, g->operation);
@@ -130,11 +133,28 @@ static bool await_retries(struct ha_round *r, const struct guest *g)
 	return later;
 }
 
+static void count_start(struct ha_round *r, const struct guest *g)
+{
+	if (!ha_wait_until(r, guest_placed_us(g) + START_BUSY_US))
+		vec_push(&r->starts, g->owner.node);
+}
+
+/* A node bears one start for each processor. More would only make the most important guest wait for the others. */
+static bool bears_start(const struct ha_round *r, uint32_t node)
+{
+	uint32_t cpus = model_node(r->m, node)->cpus, n = 0;
+
+	for (size_t i = 0; cpus && i < r->starts.n; i++)
+		n += r->starts.v[i] == node;
+	return n < cpus || n < STARTS_LEAST;
+}
+
 static void start(struct ha_round *r, const struct plan_step *s)
 {
 	const struct guest *g = s->guest;
 	char why[MODEL_TEXT_MAX];
 
+	vec_push(&r->starts, s->to);
 	ha_tell_step(r, s, &(struct place_wish){ .only = g->wanted_node == s->to ? s->to : 0 }, why);
 	ha_order_at(r, CMD_GUEST_START, g, s->to, SAY("on ", model_node_name(r->m, s->to), s->unfit ? ", for want of a better one (" : " (", why, ")"));
 }
@@ -176,6 +196,18 @@ static void wait_for_node(struct ha_round *r, const struct guest *g)
 	ha_say(r, CMD_GUEST_START, g, SAY("waits for a node: ", why));
 }
 
+/* Sends the guest's company to a node on which the guest can start too. False when there is no such node. */
+static bool move_company_for(struct ha_round *r, const struct guest *g)
+{
+	uint32_t node = g->wanted_node || r->m->disarmed.index ? 0 : plan_refuge(ha_planner(r), g->name, false);
+
+	if (!node)
+		return false;
+	ha_move_company(r, g, node, SAY("it must be together with ", g->name, ", which cannot start here"));
+	ha_say(r, CMD_GUEST_START, g, SAY("waits until the guests that it must be together with go to ", model_node_name(r->m, node)));
+	return true;
+}
+
 /* Notes that the guest is not recovered while the cluster is disarmed. What people start is started all the same: then this is false. */
 static bool delay_while_disarmed(struct ha_round *r, const struct guest *g)
 {
@@ -212,6 +244,10 @@ static void take_step(struct ha_round *r, const struct plan_step *s)
 	} else if (s->later) {
 		wait_for_room(r, s);
 		planner_promise(ha_planner(r), s->guest->name, s->to);
+	} else if (r->queued || !bears_start(r, s->to)) {
+		r->queued = true;
+		ha_say(r, CMD_GUEST_START, s->guest, "waits for its turn: other guests are starting");
+		planner_promise(ha_planner(r), s->guest->name, s->to);
 	} else {
 		start(r, s);
 	}
@@ -231,11 +267,12 @@ void ha_guests_start(struct ha_round *r)
 	ha_each_guest(r, GUEST_STOPPED, count_waiting);
 	if (!r->waiting)
 		return;
+	ha_each_guest(r, GUEST_STARTING, count_start);
 	plan_starts(ha_planner(r), &plan);
 	vec_each(s, &plan.steps)
 		take_step(r, s);
 	for (size_t i = 0; i < plan.left.n; i++)
-		if (!delay_start(r, plan.left.v[i]))
+		if (!delay_start(r, plan.left.v[i]) && !move_company_for(r, plan.left.v[i]))
 			wait_for_node(r, plan.left.v[i]);
 	plan_free(&plan);
 }

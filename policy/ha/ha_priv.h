@@ -35,10 +35,15 @@ struct ha_round {
 	bool empties;		/* some node: it is in maintenance, or an arbiter */
 	VEC(const struct rule *) node_rules;	/* rules that put nodes out of use, in their order */
 	size_t waiting;	      /* guests that are to run and run nowhere */
+	VEC(uint32_t) starts;	/* the node of each start that keeps its node busy */
+	bool queued;		/* a start waits for its turn, and so do all less important ones */
 	bool leaves;		/* somebody can leave a drained node now */
 	struct ha_moves moves;
 	VEC(uint32_t) fenced; /* nodes whose fencing it orders: that changes their guests too */
 };
+
+/* What a guest has to save, in per mille of load, before it pays to move it. Two nodes that are as good as equal must not swap. */
+#define HA_GAIN 30
 
 struct planner *ha_planner(struct ha_round *r);
 
@@ -78,6 +83,13 @@ bool ha_may_move(const struct ha_round *r, const struct guest *g);
 void ha_tell_step(struct ha_round *r, const struct plan_step *s, const struct place_wish *wish, char ret_why[MODEL_TEXT_MAX]);
 /* Begins one, unless a rule lets it wait; @what is the cause, @why how the nodes stand ("": not told). */
 void ha_move(struct ha_round *r, const struct guest *g, uint32_t node, const char *what, const char *why);
+/*
+ * Begins the migrations of @g's company to @node, if all of its guests can go now. Guests that a limit holds back follow later (plan_obey). False:
+ * none was begun.
+ */
+bool ha_move_company(struct ha_round *r, const struct guest *g, uint32_t node, const char *what);
+/* Begins one failback, if a rule asks for one now (ha_failback.c). */
+bool ha_fail_back(struct ha_round *r);
 /* Whether a migration of a plan may begin: few do at once, but who belongs together goes together. @last: the last step that was begun, or NULL. */
 bool ha_has_turn(struct ha_round *r, const struct plan_step *s, const struct plan_step *last);
 /* Others may make room by then: see PLAN_REST_US. */

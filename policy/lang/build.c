@@ -109,6 +109,13 @@ struct slice fact_checked(struct parse *p, struct spot spot, struct slice word)
 		       "the name of a fact has letters, digits, dashes and underscores, a letter first, at most 31");
 }
 
+enum rule_then home_checked(struct parse *p, struct spot spot, struct slice word)
+{
+	if (word.len != strlen("home") || memcmp(word.at, "home", word.len) != 0)
+		parse_error(p, spot, "expected \"home\" or the end of the line", "failback GUESTS after TIME [home]");
+	return THEN_HOME;
+}
+
 static int64_t number_checked(struct parse *p, struct spot spot, int64_t n, int64_t min, int64_t max, const char *range)
 {
 	if (n >= min && n <= max)

@@ -15,7 +15,7 @@ static const char *const forms[] = {
 	"priority GUESTS N",
 	"order GUESTS started|ready|stopped then GUESTS",
 	"restart GUESTS at most N in TIME then relocate|hold",
-	"failback GUESTS after TIME",
+	"failback GUESTS after TIME [home]",
 	"reserve capacity for N PLACE failure",
 	"overcommit RESOURCE N% [on node SET]",
 	"balance when spread > N% for TIME, at most N moves at once",

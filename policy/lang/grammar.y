@@ -246,6 +246,7 @@ failure_rule:
 	RESTART guests AT MOST count IN time THEN elsewhere
 	{ ADD(@1, RESTART, .guests = $2, .count = $5, .seconds = $7, .then = $9); }
 |	FAILBACK guests AFTER time		{ ADD(@1, FAILBACK, .guests = $2, .seconds = $4); }
+|	FAILBACK guests AFTER time WORD		{ ADD(@1, FAILBACK, .guests = $2, .seconds = $4, .then = home_checked(p, @5, $5)); }
 |	RESERVE CAPACITY FOR count place FAILURE
 	{ COPY($5, ADD(@1, RESERVE, .count = $4)->topology); }
 ;

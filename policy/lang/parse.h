@@ -101,4 +101,7 @@ extern const struct day_word rule_days[];
 /* resolve.c: after the grammar, if it found no error: the groups, windows and zones that statements name. */
 void resolve_names(struct parse *p);
 
+/* "home" is no reserved word: policies in ledgers may have it as a name. */
+enum rule_then home_checked(struct parse *p, struct spot spot, struct slice word);
+
 #endif

@@ -99,6 +99,11 @@ static void put_then(struct printer *p, const struct rule *r)
 	put(p, rule_then_text(r->then));
 }
 
+static void put_home(struct printer *p, const struct rule *r)
+{
+	put(p, r->then == THEN_HOME ? " home" : "");
+}
+
 /* In the largest unit that fits. */
 static void put_time(struct printer *p, const struct rule *r)
 {
@@ -172,7 +177,7 @@ static const char *const forms[RULE_KIND_MAX] = {
 	[RULE_PRIORITY] = "$guests $number",
 	[RULE_ORDER] = "$guests $until then $after",
 	[RULE_RESTART] = "$guests at most $count in $time then $then",
-	[RULE_FAILBACK] = "$guests after $time",
+	[RULE_FAILBACK] = "$guests after $time$home",
 	[RULE_RESERVE] = "capacity for $count $place failure",
 	[RULE_OVERCOMMIT] = "$resource $percent$on_nodes",
 	[RULE_BALANCE] = "when spread > $percent for $time, at most $count moves at once",
@@ -190,7 +195,7 @@ static const struct {
 } putters[] = {
 	PUTTER(name),	  PUTTER(group),  PUTTER(guests), PUTTER(after),  PUTTER(nodes),   PUTTER(on_nodes), PUTTER(place),
 	PUTTER(on_place), PUTTER(weight), PUTTER(number), PUTTER(count),  PUTTER(percent), PUTTER(resource), PUTTER(until),
-	PUTTER(then),	  PUTTER(time),	  PUTTER(window), PUTTER(limits),
+	PUTTER(then),	  PUTTER(time),	  PUTTER(window), PUTTER(limits), PUTTER(home),
 };
 
 static void put_word(struct printer *p, const struct rule *r, const char *word, size_t len)

@@ -39,7 +39,7 @@ A _TIME_ is a number with a unit right behind it: *60s*, *10min*, *2h*, *1d*. Al
 	Gives a set a name, for other sets to use. Groups may hold groups. A group hides a guest or node of the same name; in
 	double quotes that one is meant.
 
-A _SET_ is who fits now, not who fitted when the policy was written. It is written as one of
+A _SET_ holds the guests or nodes that fit now, not the ones that fitted when the policy was written. It is written as one of
 
 	_NAME_ ...++
 _NAME_ ... *where* _CONDITION_++
@@ -67,10 +67,10 @@ _FACT_ *like* _PATTERN_
 	The fact is a text that fits, with *\** and *?* as in names.
 
 *in* _NAME_
-	Who bears this name, fits this pattern, or is in this group.
+	The guest or node bears this name, fits this pattern, or is in this group.
 
-*not*, *and*, *or* and brackets join conditions; *and* binds more closely than *or*. A comparison does not hold for who lacks the fact, or
-has one of another type: *rack != "r1"* is false without a rack, *not rack == "r1"* is true. Everybody has the fact *name*.
+*not*, *and*, *or* and brackets join conditions; *and* binds more closely than *or*. A comparison does not hold for a guest or node that lacks the fact, or
+has one of another type: *rack != "r1"* is false without a rack, *not rack == "r1"* is true. Each guest and node has the fact *name*.
 
 # WHERE GUESTS RUN
 
@@ -84,7 +84,8 @@ fact is a place of its own.
 	No two of them in one place.
 
 *together* _GUESTS_ [*on* _PLACE_] [*weight* _N_]
-	All of them in one place.
+	All of them in one place. Without a weight, guests on one node migrate as a group: when a person migrates one of them, when one fails back,
+	and when one cannot start where the others run. If one migration fails, the other guests come back. Balance moves no such group.
 
 *prefer* _GUESTS_ *on* *node* _SET_ *weight* _N_
 	Rather on these nodes.
@@ -98,12 +99,13 @@ fact is a place of its own.
 # WHO IS SERVED FIRST, AND WHO WAITS
 
 *priority* _GUESTS_ _N_
-	When there is not room for all that are to start, those with the higher number do. Nobody who runs is stopped for them. Without such a rule
-	it is 0; it may be negative. Whoever is waited for (see *order*) is as important as those who wait.
+	Guests with a higher number start first, and get the room when there is not enough for all. A node starts one guest for each of its
+	processors at a time, two at least. No running guest is stopped for another. Without such a rule the number is 0; it may be negative. A guest
+	that others wait for (see *order*) is as important as they are.
 
 *order* _GUESTS_ *started*|*ready*|*stopped* *then* _GUESTS_
 	The second ones start only while all of the first ones are in that state. *ready* is what a guest says of itself (see *READINESS* in
-	*domus*(8)); who is paused or is not to run is not waited for. They stop in
+	*domus*(8)); a guest that is paused or is not to run is not waited for. They stop in
 	the opposite order.
 
 # WHEN SOMETHING FAILS
@@ -113,8 +115,12 @@ fact is a place of its own.
 	one, or waits for a person.
 
 *failback* _GUESTS_ *after* _TIME_
-	When the node that suits them best is there again for so long, they go back to it; so they do after a change of the rules. Without such a
-	rule they stay.
+	When the node that suits them best is there again for so long, they go back to it; so they do after a change of the rules, and when
+	a guest is gone that prevented one of their wishes. Without such a rule they stay.
+
+*failback* _GUESTS_ *after* _TIME_ *home*
+	They go back to the node that they had to leave because it was drained, shut down or lost, once that node has taken guests again for so long.
+	A guest that a person migrates, or stops and starts, has a new home. *home* is no reserved word.
 
 *reserve* *capacity* *for* _N_ _PLACE_ *failure*
 	Keeps so much room free that the guests of any _N_ places could run elsewhere. What would use that room is refused.
@@ -126,7 +132,8 @@ fact is a place of its own.
 	guests need as one of the same name. Without such a rule it is 100%, and processors do not count at all.
 
 *balance* *when* *spread* *>* _N_*%* *for* _TIME_*,* *at* *most* _N_ *moves* *at* *once*
-	Guests are moved when the loads of two nodes differ by more than this for so long.
+	Guests are moved when the loads of two nodes differ by more than this for so long. Memory counts, processors where they are
+	overcommitted, and each resource that guests need, among the nodes that have it.
 
 *evacuate* *node* _SET_ *for* _TIME_
 	A node that has been in this set for so long gives its guests away: the set will have a condition about something that is measured. While

@@ -2,23 +2,56 @@
  * Few migrations that make loads more even. */
 #include "plan_priv.h"
 
-static cost load_of(const struct planner_node *n)
+#include <stdlib.h>
+
+static cost counted_load(const struct planner_node *n)
 {
 	return n->load[CPU] > n->load[MEMORY] ? n->load[CPU] : n->load[MEMORY];
 }
 
+static cost load_of(const struct planner_node *n)
+{
+	cost most = counted_load(n);
+	const struct stock *s;
+
+	vec_each(s, &n->stocks)
+		if (planner_share(s->used, s->has) > most)
+			most = planner_share(s->used, s->has);
+	return most;
+}
+
+struct span {
+	bool any;
+	cost least, most;
+};
+
+/* Takes @load in, and raises @widest to the span's width. */
+static void widen(struct span *s, cost load, cost *widest)
+{
+	s->least = !s->any || load < s->least ? load : s->least;
+	s->most = load > s->most ? load : s->most;
+	s->any = true;
+	if (s->most - s->least > *widest)
+		*widest = s->most - s->least;
+}
+
+/* A named resource is compared among the nodes that have it: a host without a GPU is no idle GPU host. */
 uint32_t plan_spread(const struct planner *p)
 {
-	cost least = UINT64_MAX, most = 0;
+	struct span counted = { 0 }, *named = mem_alloc0((map_count(p->resources) + 1) * sizeof(*named));
 	const struct planner_node *n;
+	const struct stock *s;
+	cost widest = 0;
 
 	vec_each(n, &p->nodes) {
 		if (n->closed)
 			continue;
-		least = load_of(n) < least ? load_of(n) : least;
-		most = load_of(n) > most ? load_of(n) : most;
+		widen(&counted, counted_load(n), &widest);
+		vec_each(s, &n->stocks)
+			widen(&named[s->resource], planner_share(s->used, s->has), &widest);
 	}
-	return most > least ? (uint32_t)((most - least) / PER_MILLE) : 0;
+	free(named);
+	return (uint32_t)(widest / PER_MILLE);
 }
 
 static cost leaving_costs(const struct planner *p, const struct planner_guest *g)
@@ -46,40 +79,37 @@ struct offer {
  */
 static cost stay_costs(const struct planner *p, struct ask *a, uint32_t node, cost *ret_share)
 {
-	cost without = load_of(&p->nodes.v[node]);
 	struct verdict v = { 0 };
-	cost with;
 
 	planner_judge(p, a, node, &v);
 	if (v.out)
 		return 0;
-	planner_measure(p, a, p->nodes.v[node].class);
-	with = p->nodes.v[node].load[MEMORY] + a->more[MEMORY];
-	if (p->nodes.v[node].load[CPU] + a->more[CPU] > with)
-		with = p->nodes.v[node].load[CPU] + a->more[CPU];
-	*ret_share = with - without;
+	*ret_share = v.load.with - v.load.without;
 	return v.cost - *ret_share / 2;
 }
 
-/* What @g would save on the best other node; nothing if there is none. */
+/* What @g and its company would save on the best other node; nothing if there is none. */
 static struct offer offer_for(struct planner *p, struct planner_guest *g)
 {
+	planner_guests who = planner_company_of(p, g);
 	size_t mark = planner_mark(p);
 	uint32_t here = g->at;
-	struct ask a = planner_ask(&g, 1, &(struct place_wish){ 0 });
+	struct ask a = planner_lift(p, &who, &(struct place_wish){ 0 });
 	struct offer o = { .guest = g };
 	cost now, then, share = 0, other;
 
-	planner_suppose(p, g, NOWHERE, NOWHERE);
 	now = stay_costs(p, &a, here, &share);
 	a.wish.avoid = p->nodes.v[here].id;
 	o.to = planner_choose(p, &a);
 	if (o.to != NOWHERE) {
-		then = stay_costs(p, &a, o.to, &other) + leaving_costs(p, g);
+		then = stay_costs(p, &a, o.to, &other);
+		for (size_t i = 0; i < who.n; i++)
+			then += leaving_costs(p, who.v[i]);
 		o.gain = now > then ? now - then : 0;
 		o.worth = o.gain / PER_MILLE * share;
 	}
 	planner_back(p, mark);
+	vec_free(&who);
 	return o;
 }
 
@@ -91,6 +121,19 @@ uint32_t plan_better(struct planner *p, const char *guest, uint32_t gain)
 	return o.gain > gain * PER_MILLE ? p->nodes.v[o.to].id : 0;
 }
 
+uint32_t plan_wishes_denied(struct planner *p, const char *guest, uint32_t node)
+{
+	planner_guests who = planner_company_of(p, planner_find(p, guest));
+	size_t mark = planner_mark(p);
+	struct ask a = planner_lift(p, &who, &(struct place_wish){ 0 });
+	struct verdict v = { 0 };
+
+	planner_judge(p, &a, planner_number(p, node), &v);
+	planner_back(p, mark);
+	vec_free(&who);
+	return planner_is_shunned(&v) ? 0 : planner_per_mille(v.cost - v.load.with);
+}
+
 static bool better(const struct offer *a, const struct offer *b)
 {
 	if (!b->guest || a->worth != b->worth)
@@ -98,7 +141,7 @@ static bool better(const struct offer *a, const struct offer *b)
 	return strcmp(a->guest->record->name, b->guest->record->name) < 0;
 }
 
-static struct offer best_from(struct planner *p, uint32_t node)
+static struct offer best_from(struct planner *p, uint32_t node, uint32_t gain)
 {
 	struct offer best = { 0 };
 	planner_guests there = { 0 };
@@ -110,28 +153,37 @@ static struct offer best_from(struct planner *p, uint32_t node)
 	vec_each(g, &there) {
 		struct offer o = offer_for(p, *g);
 
-		if (better(&o, &best))
+		if (o.gain > gain * PER_MILLE && better(&o, &best))
 			best = o;
 	}
 	vec_free(&there);
 	return best;
 }
 
+static int order_fullest_first(const void *a, const void *b)
+{
+	const struct pick *x = a, *y = b;
+
+	if (x->order != y->order)
+		return x->order > y->order ? -1 : 1;
+	return x->node < y->node ? -1 : 1;
+}
+
 /* From the fullest node on, the first one from which it pays. */
 static struct offer best_of(struct planner *p, uint32_t gain)
 {
-	struct shortlist full = { .n = 0 };
+	VEC(struct pick) nodes = { 0 };
 	struct offer o = { 0 };
 
 	for (uint32_t i = 0; i < p->nodes.n; i++)
 		if (!p->nodes.v[i].closed)
-			shortlist_add(&full, (struct pick){ .order = UINT64_MAX - load_of(&p->nodes.v[i]), .node = i });
-	for (size_t i = 0; i < full.n; i++) {
-		o = best_from(p, full.v[i].node);
-		if (o.gain > gain * PER_MILLE)
-			return o;
-	}
-	return (struct offer){ 0 };
+			vec_push(&nodes, (struct pick){ .order = load_of(&p->nodes.v[i]), .node = i });
+	if (nodes.n)
+		qsort(nodes.v, nodes.n, sizeof(*nodes.v), order_fullest_first);
+	for (size_t i = 0; i < nodes.n && !o.guest; i++)
+		o = best_from(p, nodes.v[i].node, gain);
+	vec_free(&nodes);
+	return o;
 }
 
 /* One that has moved in this plan before goes there at once, or not at all. */

@@ -146,7 +146,7 @@ static bool is_tied(const struct planner *p, const struct planner_guest *g)
 
 	vec_each(number, &g->rules)
 		vec_each(other, &p->rules.v[*number].members)
-			if (*other != g && (*other)->at == g->at)
+			if (*other != g && (*other)->at != NOWHERE)
 				return true;
 	return false;
 }

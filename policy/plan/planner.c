@@ -83,6 +83,7 @@ static void read_node(struct planner *p, uint32_t node)
 	evacuation = evacuated(p, node);
 	for (int r = 0; r < COUNTED_MAX; r++)
 		n->has[r] = room_has(&p->overcommits, n->record, planner_counted[r]);
+	planner_stocks_read(p, n);
 	n->closed = why_closed(n->record);
 	n->closed_line = 0;
 	if (!n->closed && evacuation) {
@@ -120,6 +121,7 @@ static void read_guest(struct planner *p, struct planner_guest *g, const struct 
 	g->needs[MEMORY] = record->memory_mib;
 	g->needs[CPU] = record->vcpus;
 	g->overhead = room_overhead(p->m, record);
+	planner_demands_read(p, g);
 	planner_rules_of_guest(p, g);
 	planner_seat(p, g, planner_number(p, record->owner.node), planner_number(p, guest_coming_to(record)));
 	if (is_waiting(record) && g->at == NOWHERE)
@@ -138,6 +140,7 @@ static void free_guest(void *guest)
 {
 	struct planner_guest *g = guest;
 
+	vec_free(&g->demands);
 	vec_free(&g->rules);
 	free(g);
 }
@@ -173,6 +176,7 @@ static void read_model(struct planner *p)
 		vec_push(&p->nodes, (struct planner_node){ .id = n->id, .record = n });
 	read_pools(p);
 	room_rules_of(p->source, &p->overcommits);
+	p->resources = map_new(NULL);
 	planner_rules_read(p);
 	for (uint32_t i = 0; i < p->nodes.n; i++) {
 		read_node(p, i);
@@ -199,6 +203,7 @@ static void forget_model(struct planner *p)
 	vec_each(n, &p->nodes) {
 		vec_free(&n->guests);
 		vec_free(&n->sets);
+		vec_free(&n->stocks);
 	}
 	vec_each(c, &p->classes)
 		forget_class(c);
@@ -208,6 +213,7 @@ static void forget_model(struct planner *p)
 	vec_free(&p->moved);
 	vec_free(&p->found);
 	vec_free(&p->overcommits);
+	map_free(p->resources);
 	map_free(p->guests);
 }
 
@@ -309,21 +315,27 @@ static bool follow_nodes(struct planner *p)
 	return true;
 }
 
-/* False: one has gone. */
+/* False: one has gone. That is found out first, since reading a guest looks at the records of its company. */
 static bool follow_guests(struct planner *p)
 {
+	VEC(const struct guest *) changed = { 0 };
+	size_t kept = 0;
+	bool whole;
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
 	while ((g = map_next(p->m->guests, &it))) {
 		const struct planner_guest *known = g->revision > p->index ? planner_find(p, g->name) : NULL;
 
-		if (known && known->record != g)
-			return false;
+		kept += g->revision <= p->index || (known && known->record == g);
 		if (g->revision > p->index)
-			planner_guest(p, g->name);
+			vec_push(&changed, g);
 	}
-	return map_count(p->m->guests) == map_count(p->guests);
+	whole = kept == map_count(p->guests);
+	for (size_t i = 0; whole && i < changed.n; i++)
+		planner_guest(p, changed.v[i]->name);
+	vec_free(&changed);
+	return whole;
 }
 
 void planner_follow(struct planner *p, const struct model *m, int64_t now_us)

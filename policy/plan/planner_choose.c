@@ -109,12 +109,16 @@ static void tell_room(const struct planner *p, const struct ask *a, uint32_t nod
 }
 
 /* "memory 12 %", and what rules add: ", +50 not preferred (line 7)". */
-static void tell_terms(const struct planner *p, const struct ask *a, uint32_t node, const place_terms *terms, struct buf *out)
+static void tell_terms(const struct planner *p, const struct ask *a, uint32_t node, const struct verdict *v, struct buf *out)
 {
+	const place_terms *terms = v->terms;
 	const struct place_term *t;
 	const struct planner_node *n = &p->nodes.v[node];
 
-	buf_str(out, n->load[CPU] + a->more[CPU] > n->load[MEMORY] + a->more[MEMORY] ? "cpu " : "memory ");
+	if (v->load.named)
+		buf_str(out, SAY(v->load.named, " "));
+	else
+		buf_str(out, n->load[CPU] + a->more[CPU] > n->load[MEMORY] + a->more[MEMORY] ? "cpu " : "memory ");
 	buf_u64(out, terms->v[0].per_mille / 10);
 	buf_str(out, " %");
 	for (t = terms->v + 1; t < terms->v + terms->n; t++) {
@@ -145,7 +149,7 @@ static struct verdict tell(const struct planner *p, struct ask *a, uint32_t node
 		if (!strcmp(v.out, planner_no_disk))
 			buf_str(out, SAY(" in pool ", planner_out_of_reach(p, a, node)->pool));
 	} else {
-		tell_terms(p, a, node, terms, out);
+		tell_terms(p, a, node, &v, out);
 	}
 	return v;
 }
@@ -211,14 +215,27 @@ static bool has_guest(const planner_guests *list, const struct planner_guest *g)
 	return false;
 }
 
-/* @from_all: wherever it is. */
-static bool goes_with(const struct guest *other, const struct guest *g, bool from_all)
+/* Whether @other, which a rule ties to @g, goes with it. */
+typedef bool company_fn(const struct planner_guest *other, const struct planner_guest *g);
+
+static bool is_to_run(const struct planner_guest *other)
 {
-	return (from_all || other->owner.node == g->owner.node) && other->desired != DESIRED_STOPPED && other->state != GUEST_HELD;
+	return other->record->desired != DESIRED_STOPPED && other->record->state != GUEST_HELD;
+}
+
+static bool is_beside(const struct planner_guest *other, const struct planner_guest *g)
+{
+	return is_to_run(other) && other->record->owner.node == g->record->owner.node;
+}
+
+static bool has_node(const struct planner_guest *other, const struct planner_guest *g)
+{
+	(void)g;
+	return is_to_run(other) && other->at != NOWHERE;
 }
 
 /* @who has one, and gets all that go with it, and with them. */
-static void add_company(const struct planner *p, planner_guests *who, bool from_all)
+static void add_company(const struct planner *p, planner_guests *who, company_fn *goes_with)
 {
 	struct planner_guest *const *other;
 	const uint32_t *number;
@@ -226,12 +243,43 @@ static void add_company(const struct planner *p, planner_guests *who, bool from_
 	for (size_t i = 0; i < who->n; i++)
 		vec_each(number, &who->v[i]->rules)
 			vec_each(other, &p->rules.v[*number].members)
-				if (goes_with((*other)->record, who->v[0]->record, from_all) && !has_guest(who, *other))
+				if (goes_with(*other, who->v[0]) && !has_guest(who, *other))
 					vec_push(who, *other);
 }
 
-/* Those who go, lifted: planner_back puts them back. */
-static struct ask ask_for(struct planner *p, planner_guests *who, const struct place_wish *wish)
+planner_guests planner_company_of(const struct planner *p, struct planner_guest *g)
+{
+	planner_guests who = { 0 };
+
+	vec_push(&who, g);
+	add_company(p, &who, has_node);
+	return who;
+}
+
+void planner_company(const struct planner *p, const char *guest, guest_company *ret)
+{
+	planner_guests who = planner_company_of(p, planner_find(p, guest));
+
+	for (size_t i = 0; i < who.n; i++)
+		vec_push(ret, who.v[i]->record);
+	vec_free(&who);
+}
+
+uint32_t planner_place_company(struct planner *p, const char *guest, const struct place_wish *wish, char *ret_why)
+{
+	planner_guests who = planner_company_of(p, planner_find(p, guest));
+	size_t mark = planner_mark(p);
+	struct ask a = planner_lift(p, &who, wish);
+	uint32_t node = planner_choose(p, &a);
+
+	if (ret_why)
+		tell_all(p, &a, ret_why);
+	planner_back(p, mark);
+	vec_free(&who);
+	return node == NOWHERE ? 0 : p->nodes.v[node].id;
+}
+
+struct ask planner_lift(struct planner *p, const planner_guests *who, const struct place_wish *wish)
 {
 	struct planner_guest **g;
 
@@ -249,8 +297,8 @@ bool planner_can_go(struct planner *p, const char *guest, uint32_t node, bool jo
 
 	vec_push(&who, planner_find(p, guest));
 	if (joint)
-		add_company(p, &who, true);
-	a = ask_for(p, &who, &(struct place_wish){ .only = node });
+		add_company(p, &who, has_node);
+	a = planner_lift(p, &who, &(struct place_wish){ .only = node });
 	can = planner_choose(p, &a) != NOWHERE;
 	planner_back(p, mark);
 	vec_free(&who);
@@ -264,8 +312,8 @@ void planner_tell(struct planner *p, const char *guest, const struct place_wish 
 	struct ask a;
 
 	vec_push(&who, planner_find(p, guest));
-	add_company(p, &who, false);
-	a = ask_for(p, &who, wish);
+	add_company(p, &who, is_beside);
+	a = planner_lift(p, &who, wish);
 	tell_all(p, &a, ret_why);
 	planner_back(p, mark);
 	vec_free(&who);

@@ -38,31 +38,24 @@ void planner_measure(const struct planner *p, struct ask *a, uint32_t class)
 
 /* ---- room ---- */
 
-static uint64_t used_at(const struct planner_node *n, const char *resource)
+static uint64_t needed(const struct ask *a, uint32_t resource)
 {
-	struct planner_guest *const *g;
-	uint64_t used = 0;
-
-	vec_each(g, &n->guests)
-		used += room_needed((*g)->record, resource);
-	return used;
-}
-
-static uint64_t needed(const struct ask *a, const char *resource)
-{
+	const struct demand *d;
 	uint64_t sum = 0;
 
 	for (size_t i = 0; i < a->n; i++)
-		sum += room_needed(a->who[i]->record, resource);
+		vec_each(d, &a->who[i]->demands)
+			sum += d->resource == resource ? d->amount : 0;
 	return sum;
 }
 
-/* Of a resource that people have named. */
-static struct room room_named(const struct planner *p, const struct ask *a, uint32_t node, const char *resource)
+/* Of need number @k of @g, one of the guests in question. */
+static struct room room_named(const struct planner_node *n, const struct ask *a, const struct planner_guest *g, size_t k)
 {
-	const struct planner_node *n = &p->nodes.v[node];
+	const struct demand *d = &g->demands.v[k];
+	const struct stock *s = planner_stock(n, d->resource);
 
-	return (struct room){ resource, room_has(&p->overcommits, n->record, resource), used_at(n, resource), needed(a, resource), 0 };
+	return (struct room){ g->record->needs.v[k].name, s ? s->has : 0, s ? s->used : 0, a->n > 1 ? needed(a, d->resource) : d->amount, 0 };
 }
 
 static bool fits(const struct room *r)
@@ -90,7 +83,6 @@ static struct room room_counted(const struct planner *p, const struct planner_no
 bool planner_short(const struct planner *p, const struct ask *a, uint32_t node, struct room *ret)
 {
 	const struct planner_node *n = &p->nodes.v[node];
-	const struct need *need;
 
 	for (int r = 0; r < COUNTED_MAX; r++) {
 		*ret = room_counted(p, n, a, (enum counted)r);
@@ -98,33 +90,37 @@ bool planner_short(const struct planner *p, const struct ask *a, uint32_t node, 
 			return true;
 	}
 	for (size_t i = 0; a->named && i < a->n; i++)
-		vec_each(need, &a->who[i]->record->needs) {
-			*ret = room_named(p, a, node, need->name);
+		for (size_t k = 0; k < a->who[i]->demands.n; k++) {
+			*ret = room_named(n, a, a->who[i], k);
 			if (!fits(ret))
 				return true;
 		}
 	return false;
 }
 
-/* Of resources that it has to have, what is used most. */
-static cost load_with(const struct planner *p, struct ask *a, uint32_t node)
+static cost larger(cost a, cost b)
+{
+	return a > b ? a : b;
+}
+
+static struct load load_for(const struct planner *p, struct ask *a, uint32_t node)
 {
 	const struct planner_node *n = &p->nodes.v[node];
-	const struct need *need;
-	cost most, other;
+	struct load l = { .without = larger(n->load[MEMORY], n->load[CPU]) };
 
 	planner_measure(p, a, n->class);
-	most = n->load[MEMORY] + a->more[MEMORY];
-	other = n->load[CPU] + a->more[CPU];
-	most = other > most ? other : most;
+	l.with = larger(n->load[MEMORY] + a->more[MEMORY], n->load[CPU] + a->more[CPU]);
 	for (size_t i = 0; a->named && i < a->n; i++)
-		vec_each(need, &a->who[i]->record->needs) {
-			struct room r = room_named(p, a, node, need->name);
+		for (size_t k = 0; k < a->who[i]->demands.n; k++) {
+			struct room r = room_named(n, a, a->who[i], k);
+			cost with = planner_share(r.used + r.needed, r.has);
 
-			other = planner_share(r.used + r.needed, r.has);
-			most = other > most ? other : most;
+			if (with > l.without)
+				l.without = larger(l.without, planner_share(r.used, r.has));
+			l.named = with > l.with ? r.resource : l.named;
+			l.with = larger(l.with, with);
 		}
-	return most;
+	return l;
 }
 
 /* ---- rules ---- */
@@ -201,6 +197,23 @@ static void judge_rules(const struct planner *p, const struct planner_guest *g, 
 	}
 }
 
+/* Two here and two there break the rule too, though no guest is alone. */
+static void judge_scattered(const struct planner *p, const struct planner_guest *g, uint32_t node, struct verdict *v)
+{
+	const uint32_t *number;
+	const struct tally *t;
+
+	vec_each(number, &g->rules) {
+		const struct planner_rule *r = &p->rules.v[*number];
+
+		if (r->rule->kind != RULE_TOGETHER || r->rule->weight)
+			continue;
+		vec_each(t, &r->tallies)
+			if (t->n > planner_tally(r, planner_place_of(p, r, node)))
+				rule_out(v, r, "guests that it must be together with are elsewhere");
+	}
+}
+
 /* A process moves; what only starts has nothing to do with failed migrations. */
 static void judge_misses(const struct planner *p, const struct ask *a, uint32_t node, struct verdict *v)
 {
@@ -210,6 +223,7 @@ static void judge_misses(const struct planner *p, const struct ask *a, uint32_t 
 		if (!g->misses.n || !g->owner.node || g->state == GUEST_LOST || miss_until(g, p->nodes.v[node].id) <= p->now)
 			continue;
 		v->cost += PLACE_LAST * PER_MILLE;
+		v->missed = true;
 		if (v->terms)
 			vec_push(v->terms, (struct place_term){ "a migration there failed", 0, PLACE_LAST });
 	}
@@ -271,9 +285,12 @@ void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct
 		v->out = planner_no_room;
 	if (v->out)
 		return;
-	add_load(v, load_with(p, a, node));
+	v->load = load_for(p, a, node);
+	add_load(v, v->load.with);
 	for (size_t i = 0; !v->out && i < a->n; i++)
 		judge_rules(p, a->who[i], node, false, v);
+	for (size_t i = 0; a->gathers && !v->out && i < a->n; i++)
+		judge_scattered(p, a->who[i], node, v);
 	judge_company(p, a, v);
 	judge_past(p, a, node, v);
 	judge_misses(p, a, node, v);
@@ -292,7 +309,7 @@ const char *planner_astray(struct planner *p, struct planner_guest *g, uint32_t 
 
 	if (g->at == NOWHERE || !g->rules.n || p->nodes.v[g->at].closed)
 		return NULL;
-	a.cramped = true;
+	a.cramped = a.gathers = true;
 	planner_count(p, g, -1);	/* it is not in its own way */
 	planner_judge(p, &a, g->at, &v);
 	planner_count(p, g, 1);

@@ -141,6 +141,7 @@ static void take(struct planner *p, struct planner_guest *g, uint32_t node)
 	for (int r = 0; r < COUNTED_MAX; r++)
 		n->used[r] += g->needs[r];
 	n->overhead += g->overhead;
+	planner_stocks_count(n, g, 1);
 	planner_node_in(p, node);
 }
 
@@ -156,6 +157,7 @@ static void give(struct planner *p, struct planner_guest *g, uint32_t node)
 	for (int r = 0; r < COUNTED_MAX; r++)
 		n->used[r] -= g->needs[r];
 	n->overhead -= g->overhead;
+	planner_stocks_count(n, g, -1);
 	planner_node_in(p, node);
 }
 

@@ -27,12 +27,22 @@ static inline uint32_t planner_per_mille(cost c)
 	return (uint32_t)((c + 8) / PER_MILLE);
 }
 
+/* Resources that people have named have numbers here, which planner_stock.c gives out. */
+struct demand {
+	uint32_t resource, amount;
+};
+struct stock {
+	uint32_t resource;
+	uint64_t has, used;
+};
+
 struct planner_guest {
 	const struct guest *record;
 	uint32_t at, to;		/* its owner; where it is on its way to */
 	uint32_t waiting;		/* its place in the planner's @waiting, or NOWHERE */
 	uint32_t needs[COUNTED_MAX];	/* as they are counted at @at and @to */
 	uint32_t overhead;		/* room_overhead, likewise */
+	VEC(struct demand) demands;	/* likewise; in the order of the record's needs */
 	bool wanted;			/* the plan in the making is to find it a node */
 	numbers rules;			/* that say something about it, rising */
 };
@@ -48,6 +58,7 @@ struct planner_node {
 	uint64_t used[COUNTED_MAX];
 	uint64_t overhead;		/* of its guests */
 	cost load[COUNTED_MAX];
+	VEC(struct stock) stocks;	/* by resource, rising; none of which it has nothing */
 	planner_guests guests;		/* owned by it, or on their way to it */
 	numbers sets;			/* of nodes, that it is in */
 };
@@ -109,6 +120,7 @@ struct planner {
 	VEC(numbers) rules_of;		/* by set of guests */
 	numbers evacuations;		/* rules of this kind */
 	room_rules overcommits;
+	struct map *resources;		/* name -> its number + 1, as a pointer */
 	uint64_t *in_set;		/* a bit for each set of nodes and each node */
 	VEC(struct moved) moved;	/* what was only supposed, the newest last */
 	numbers found;			/* scratch */
@@ -130,6 +142,14 @@ uint32_t planner_tally(const struct planner_rule *r, uint32_t place);
 void planner_count(struct planner *p, const struct planner_guest *g, int by);
 
 bool planner_left(const struct planner *p, const struct planner_guest *g);	/* planner_is_left */
+
+/* ---- planner_stock.c: resources that people have named ---- */
+
+void planner_stocks_read(struct planner *p, struct planner_node *n);
+void planner_demands_read(struct planner *p, struct planner_guest *g);	/* while @g is on no node */
+/* @g comes to @n (@by 1), or leaves it (-1). */
+void planner_stocks_count(struct planner_node *n, const struct planner_guest *g, int by);
+struct stock *planner_stock(const struct planner_node *n, uint32_t resource);	/* NULL: it has none */
 
 /* ---- planner_load.c: nodes by load ---- */
 
@@ -158,14 +178,23 @@ struct ask {
 	uint64_t overhead;		/* likewise */
 	bool named;			/* some need other resources too */
 	bool cramped;			/* as if there was room everywhere */
+	bool gathers;			/* where guests that must be together are scattered, only the place with most of them will do */
 	uint32_t class;			/* for which @more was computed */
 	cost more[COUNTED_MAX];		/* what they add to the load of its nodes */
+};
+
+/* The share of the scarcest resource that counts for the guests in question. */
+struct load {
+	cost with, without;	/* them */
+	const char *named;	/* that resource; NULL: memory or processors */
 };
 
 struct verdict {
 	const char *out;	/* why it is out; NULL: it is not */
 	uint32_t line;		/* of the rule that says so, or 0 */
 	cost cost;
+	struct load load;	/* @load.with is part of @cost; the rest of that comes from wishes and failed migrations */
+	bool missed;		/* a migration there has failed lately */
 	place_terms *terms;	/* filled if not NULL */
 };
 
@@ -178,6 +207,10 @@ struct room {
 extern const char planner_no_room[], planner_no_disk[];	/* struct verdict.out where that is why */
 /* A volume of one of the guests that @node does not reach, or NULL. */
 const struct volume *planner_out_of_reach(const struct planner *p, const struct ask *a, uint32_t node);
+static inline bool planner_is_shunned(const struct verdict *v)	/* out, or a migration there has failed lately */
+{
+	return v->out || v->missed;
+}
 struct ask planner_ask(struct planner_guest *const *who, size_t n, const struct place_wish *wish);
 void planner_measure(const struct planner *p, struct ask *a, uint32_t class);
 void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct verdict *v);
@@ -193,6 +226,11 @@ const char *planner_astray(struct planner *p, struct planner_guest *g, uint32_t 
 
 /* The best node for them, or NOWHERE. */
 uint32_t planner_choose(const struct planner *p, struct ask *a);
+
+/* @g, then all guests that have a node and must be on one node with it, or with one of them. The caller frees the list. */
+planner_guests planner_company_of(const struct planner *p, struct planner_guest *g);
+/* Lifts the guests off their nodes, so that they are not in their own way; planner_back puts them back. */
+struct ask planner_lift(struct planner *p, const planner_guests *who, const struct place_wish *wish);
 
 /* ---- planner_past.c ---- */
 

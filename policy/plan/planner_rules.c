@@ -127,6 +127,17 @@ void planner_marks(const struct planner *p, uint32_t node, numbers *ret)
 
 /* ---- guests ---- */
 
+/* By name, so that an index that has followed a model decides as a new one does. */
+static void add_member(planner_guests *members, struct planner_guest *g)
+{
+	size_t i = members->n;
+
+	vec_push(members, g);
+	for (; i > 0 && strcmp(members->v[i - 1]->record->name, g->record->name) > 0; i--)
+		members->v[i] = members->v[i - 1];
+	members->v[i] = g;
+}
+
 void planner_rules_of_guest(struct planner *p, struct planner_guest *g)
 {
 	const uint32_t *set, *rule;
@@ -137,7 +148,7 @@ void planner_rules_of_guest(struct planner *p, struct planner_guest *g)
 		vec_each(rule, &p->rules_of.v[*set]) {
 			numbers_add(&g->rules, *rule);
 			if (is_one_node(&p->rules.v[*rule]))
-				vec_push(&p->rules.v[*rule].members, g);
+				add_member(&p->rules.v[*rule].members, g);
 		}
 }
 

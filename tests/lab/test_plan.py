@@ -9,6 +9,7 @@ from typing import Iterator
 import pytest
 
 from clusterkit import REFUSED, Cluster, keeps, refusal
+from labkit import wait_for
 
 
 def test_a_drain_comes_as_it_was_foretold(cluster: Cluster) -> None:
@@ -65,3 +66,29 @@ def test_who_is_disarmed_fences_nobody(disarmed: Cluster) -> None:
     cluster.lab.heal()
     cluster.settle()
     assert cluster.page("web1").boot == before.boot
+
+
+def test_a_folder_of_each_node_is_not_shared(cluster: Cluster) -> None:
+    """Each node has its own /run/own: the agents find that out, and nothing promises to take the guest elsewhere."""
+    for node in cluster.others():
+        node.run(["mkdir", "/run/own"])
+    cluster.ask("pool", "create", "own", "/run/own")
+    wait_for(lambda: {pool["name"]: pool["sites"] for pool in cluster.ask("pool", "list")} ==
+             {"default": [["n1", "n2", "n3"]], "own": [["n1"], ["n2"], ["n3"]]}, 20, "the pools' sites are not known", 0.05)
+    cluster.ask("volume", "create", "own/mail1", "4M")
+    cluster.define("mail1", disks=[{"pool": "own", "volume": "mail1"}])
+    cluster.ask("guest", "start", "mail1")
+    assert cluster.guest("mail1")["node"] == "n1" and cluster.guest("mail1")["failures"] == []
+    assert "does not reach the guest's disk in pool own" in refusal(lambda: cluster.ask("guest", "migrate", "mail1")).text
+    assert refusal(lambda: cluster.ask("plan", "fail", "n1")).status == REFUSED
+    cluster.ask("guest", "stop", "mail1", "--now")
+
+
+def test_guests_that_belong_together_migrate_as_one(cluster: Cluster) -> None:
+    """One after the other, by a rule; the command returns when the last one is there."""
+    cluster.run("web1", on="n1")
+    cluster.run("web2", on="n1")
+    cluster.ask("policy", "apply", "-", stdin="together web1 web2\nmigrate at most 1 at once\n")
+    cluster.ask("guest", "migrate", "web1", "n2")
+    assert (cluster.guest("web2")["node"], cluster.guest("web2")["state"]) == ("n2", "running")
+    cluster.ask("policy", "apply", "-", "--force", stdin="")

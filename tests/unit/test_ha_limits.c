@@ -5,14 +5,6 @@
 
 #include "arena/arena.h"
 
-static void rules(struct arena *a, const char *text)
-{
-	struct command c = { .kind = CMD_POLICY_SET, .policy = mem_strdup(text), .ok = true };
-
-	if (arena_apply(a, &c) < 0)
-		fail_msg("%s", a->err.text);
-}
-
 static size_t moving(const struct arena *a)
 {
 	struct map_iter it = { 0 };
@@ -42,7 +34,7 @@ static void drains(const char *text, size_t at_once)
 {
 	struct arena *a = six_on_one(3);
 
-	rules(a, text);
+	arena_rules(a, text);
 	arena_kind(a, CMD_NODE_DRAIN, "", 1);
 	arena_decide(a);
 	assert_int_equal(moving(a), at_once);
@@ -69,7 +61,7 @@ static void test_per_node(void **state)
 	arena_run(a, "g1", 100, 1);
 	arena_run(a, "g2", 100, 2);
 	arena_run(a, "g3", 100, 3);
-	rules(a, "migrate at most 1 per node");
+	arena_rules(a, "migrate at most 1 per node");
 	arena_kind(a, CMD_GUEST_MIGRATE, "g1", 2);
 	arena_kind(a, CMD_GUEST_MIGRATE, "g2", 3);
 	arena_kind(a, CMD_GUEST_MIGRATE, "g3", 4);
@@ -92,7 +84,7 @@ static void test_asked_for(void **state)
 	arena_kind(a, CMD_GUEST_MIGRATE, "g3", 2);
 	arena_decide(a);
 	assert_int_equal(moving(a), 3);
-	rules(a, "# fewer\nmigrate at most 3 at once");
+	arena_rules(a, "# fewer\nmigrate at most 3 at once");
 	arena_kind(a, CMD_GUEST_MIGRATE, "g4", 2);
 	assert_int_equal(arena_decide(a), 1);
 	assert_true(arena_said(a, "waits to migrate: no more than 3 at once (line 2)"));

@@ -8,14 +8,6 @@
 
 #include <string.h>
 
-static void rules(struct arena *a, const char *text)
-{
-	struct command c = { .kind = CMD_POLICY_SET, .policy = mem_strdup(text), .ok = true };
-
-	if (arena_apply(a, &c) < 0)
-		fail_msg("%s", a->err.text);
-}
-
 static void fact(struct arena *a, const char *guest, uint32_t node, const char *name, int64_t number)
 {
 	struct command c = { .kind = CMD_FACTS_SET, .node = node };
@@ -33,7 +25,7 @@ static void test_evacuate(void **state)
 	struct arena *a = arena_new(2, false);
 
 	(void)state;
-	rules(a, "evacuate node where pressure > 80% for 60s");
+	arena_rules(a, "evacuate node where pressure > 80% for 60s");
 	arena_run(a, "web1", 300, 1);
 	fact(a, "", 1, "pressure", 90);
 	arena_wait(a, 59 * US_PER_S);
@@ -60,7 +52,7 @@ static void test_window(void **state)
 	struct arena *a = arena_new(2, false);
 
 	(void)state;
-	rules(a, "window patch thursdays 01:00-02:00 tz \"UTC\"\nzone \"UTC\" \"UTC0\"\ndrain node n1 during patch");
+	arena_rules(a, "window patch thursdays 01:00-02:00 tz \"UTC\"\nzone \"UTC\" \"UTC0\"\ndrain node n1 during patch");
 	arena_run(a, "web1", 300, 1);
 	assert_int_equal(a->again_us, (7 * 24 + 1) * 3600 * US_PER_S);
 	arena_wait(a, a->again_us - a->now);
@@ -78,7 +70,7 @@ static void test_drained_twice(void **state)
 
 	(void)state;
 	fact(a, "", 1, "bad", 1);
-	rules(a, "evacuate node where bad == 1 for 1s");
+	arena_rules(a, "evacuate node where bad == 1 for 1s");
 	arena_decide(a);
 	arena_wait(a, 1 * US_PER_S);
 	arena_kind(a, CMD_NODE_DRAIN, "", 1);
@@ -87,7 +79,7 @@ static void test_drained_twice(void **state)
 	arena_decide(a);
 	assert_int_equal(model_node(a->m, 1)->state, NODE_MAINTENANCE);
 	arena_kind(a, CMD_NODE_DRAIN, "", 1);
-	rules(a, "");
+	arena_rules(a, "");
 	arena_decide(a);
 	assert_false(model_node(a->m, 1)->ruled);
 	assert_int_equal(model_node(a->m, 1)->state, NODE_MAINTENANCE);
@@ -101,7 +93,7 @@ static void test_order(void **state)
 	struct command ready = { .kind = CMD_REPORT_READY, .name = "db1", .ok = true };
 
 	(void)state;
-	rules(a, "order db1 ready then app*");
+	arena_rules(a, "order db1 ready then app*");
 	arena_define(a, "app1", 100);
 	arena_define(a, "db1", 100);
 	arena_want(a, "app1", DESIRED_RUNNING);
@@ -134,7 +126,7 @@ static void test_mend(void **state)
 	arena_run(a, "big", 600, 1);
 	arena_run(a, "web1", 100, 2);
 	arena_run(a, "web2", 100, 2);
-	rules(a, "# both on n2\napart web*");
+	arena_rules(a, "# both on n2\napart web*");
 	arena_decide(a);
 	arena_is(a, "web1", GUEST_MIGRATING, 2);
 	arena_is(a, "web2", GUEST_RUNNING, 2);
@@ -158,7 +150,7 @@ static void test_balance(void **state)
 	arena_run(a, "c", 200, 1);
 	arena_run(a, "d", 200, 1);
 	arena_kind(a, CMD_NODE_ACTIVATE, "", 2);
-	rules(a, "balance when spread > 20% for 60s, at most 2 moves at once");
+	arena_rules(a, "balance when spread > 20% for 60s, at most 2 moves at once");
 	arena_decide(a);
 	arena_wait(a, 59 * US_PER_S);
 	arena_is(a, "a", GUEST_RUNNING, 1);
@@ -184,7 +176,7 @@ static void test_failback(void **state)
 	struct arena *a = arena_new(2, false);
 
 	(void)state;
-	rules(a, "prefer web1 on node n1 weight 500\nfailback web1 after 5min");
+	arena_rules(a, "prefer web1 on node n1 weight 500\nfailback web1 after 5min");
 	arena_run(a, "web1", 100, 1);
 	arena_kind(a, CMD_NODE_DRAIN, "", 1);
 	arena_decide(a);
@@ -206,7 +198,7 @@ static void test_restart(void **state)
 	struct arena *a = arena_new(3, false);
 
 	(void)state;
-	rules(a, "restart web* at most 1 in 10min then hold");
+	arena_rules(a, "restart web* at most 1 in 10min then hold");
 	arena_run(a, "web1", 100, 1);
 	arena_ended(a, "web1", END_CRASH);
 	arena_decide(a);
@@ -225,7 +217,7 @@ static void test_reserve(void **state)
 	struct command again = { .kind = CMD_POLICY_SET };
 
 	(void)state;
-	rules(a, "reserve capacity for 1 node failure");
+	arena_rules(a, "reserve capacity for 1 node failure");
 	arena_run(a, "web1", 500, 1);
 	arena_run(a, "web2", 500, 2);
 	arena_define(a, "more", 100);

@@ -7,14 +7,6 @@
 
 #include <string.h>
 
-static void rules(struct arena *a, const char *text)
-{
-	struct command c = { .kind = CMD_POLICY_SET, .policy = mem_strdup(text), .ok = true };
-
-	if (arena_apply(a, &c) < 0)
-		fail_msg("%s", a->err.text);
-}
-
 /* @stops: does not wait for migrations. */
 static int shut_down(struct arena *a, uint32_t node, bool stops)
 {
@@ -64,7 +56,7 @@ static void test_stop(void **state)
 	struct arena *a = arena_new(2, false);
 
 	(void)state;
-	rules(a, "shutdown node n1 stop");
+	arena_rules(a, "shutdown node n1 stop");
 	arena_run(a, "web1", 300, 1);
 	shut_down(a, 1, false);
 	arena_is(a, "web1", GUEST_STOPPING, 1);
@@ -81,7 +73,7 @@ static void test_wait(void **state)
 	struct arena *a = arena_new(2, false);
 
 	(void)state;
-	rules(a, "shutdown node * wait");
+	arena_rules(a, "shutdown node * wait");
 	arena_run(a, "web1", 300, 1);
 	arena_run(a, "web2", 300, 2);
 	shut_down(a, 1, false);
@@ -106,7 +98,7 @@ static void test_lost_meanwhile(void **state)
 	struct arena *a = arena_new(2, false);
 
 	(void)state;
-	rules(a, "shutdown node * wait");
+	arena_rules(a, "shutdown node * wait");
 	arena_run(a, "web1", 300, 1);
 	shut_down(a, 1, false);
 	arena_open(a, N(2), N(2));
@@ -144,7 +136,7 @@ static void test_order(void **state)
 	struct arena *a = arena_new(2, false);
 
 	(void)state;
-	rules(a, "shutdown node n1 stop\norder db1 started then app1");
+	arena_rules(a, "shutdown node n1 stop\norder db1 started then app1");
 	arena_kind(a, CMD_NODE_DRAIN, "", 2);
 	arena_run(a, "db1", 100, 1);
 	arena_run(a, "app1", 100, 1);

@@ -452,3 +452,11 @@ void arena_check(struct arena *a)
 		must(a, !n->fence_operation || model_operation(a->m, n->fence_operation), n->name,
 		     "its fencing is in the model");
 }
+
+void arena_rules(struct arena *a, const char *text)
+{
+	struct command c = { .kind = CMD_POLICY_SET, .policy = mem_strdup(text), .ok = true };
+
+	if (arena_apply(a, &c) < 0)
+		fail_msg("%s", a->err.text);
+}

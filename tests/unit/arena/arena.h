@@ -55,6 +55,8 @@ void arena_wait(struct arena *a, int64_t us);
 /* People. 0 or the refusal. */
 int arena_define(struct arena *a, const char *name, uint32_t memory);
 int arena_want(struct arena *a, const char *name, enum desired desired);
+/* These rules from now on, even if they contradict something; fails the test if they are refused. */
+void arena_rules(struct arena *a, const char *text);
 int arena_kind(struct arena *a, enum command_kind kind, const char *name, uint32_t node);
 
 /*
