@@ -57,8 +57,9 @@ static void nodes_known(void *ctx, const struct err *err, const struct json_t *d
 	struct err failed;
 	size_t i, n = 2;
 
-	json_array_foreach(data, i, node) if (is_written(node) && n < ARRAY_SIZE(argv) - 1)
-		argv[n++] = qmp_str(node, "file");
+	json_array_foreach(data, i, node)
+		if (is_written(node) && n < ARRAY_SIZE(argv) - 1)
+			argv[n++] = qmp_str(node, "file");
 	if (err->code || n == 2 || d->flush.child ||
 	    d->q->children.ops->spawn(d->q->children.ctx, &spec, synced, d, &d->flush.child,
 				      &failed) < 0)

@@ -71,7 +71,7 @@ def test_who_is_disarmed_fences_nobody(disarmed: Cluster) -> None:
 def test_a_folder_of_each_node_is_not_shared(cluster: Cluster) -> None:
     """Each node has its own /run/own: the agents find that out, and nothing promises to take the guest elsewhere."""
     for node in cluster.others():
-        node.run(["mkdir", "/run/own"])
+        node.exec("mkdir", "/run/own")
     cluster.ask("pool", "create", "own", "/run/own")
     wait_for(lambda: {pool["name"]: pool["sites"] for pool in cluster.ask("pool", "list")} ==
              {"default": [["n1", "n2", "n3"]], "own": [["n1"], ["n2"], ["n3"]]}, 20, "the pools' sites are not known", 0.05)

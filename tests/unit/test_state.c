@@ -102,6 +102,8 @@ static void fill_storage(struct model *m)
 	STRCPY(p->backend, "dir");
 	STRCPY(p->path, "/srv");
 	STRCPY(p->identity, "vg-uuid");
+	EMPTY(p->sights);
+	vec_push(&p->sights, (struct pool_sight){ 1, 7 });
 	STRCPY(v->pool, "p");
 	STRCPY(v->name, "disk");
 	v->state = VOLUME_FAILED;

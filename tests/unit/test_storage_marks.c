@@ -118,6 +118,7 @@ static void test_first_stays(void **state)
 {
 	struct fixture *f = *state;
 	struct marks m = opened(f, "a", OURS, NULL);
+	uint32_t site = m.v[0].site;
 	struct result r = { 0 };
 
 	assert_one(&m, OURS, "/a/.domus-pool");
@@ -127,6 +128,7 @@ static void test_first_stays(void **state)
 	assert_one(&m, OURS, "/a/.domus-pool");
 	m = opened(f, "a", THEIRS, OURS);
 	assert_one(&m, THEIRS, "/a/.domus-pool");
+	assert_true(site && m.v[0].site == site); /* it is still the same folder */
 	storage_unmark(f->storage, "p", OURS);
 	m = opened(f, "a", THEIRS, NULL);
 	assert_one(&m, THEIRS, "/a/.domus-pool");
