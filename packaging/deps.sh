@@ -75,15 +75,18 @@ have_lists() {
 }
 
 install() {
+	# Other packages bring these along; Pacemaker's unit would start corosync too.
+	new_daemons=
+	for daemon in corosync tgt pacemaker logd; do
+		[ -e "/lib/systemd/system/$daemon.service" ] || new_daemons="$new_daemons $daemon"
+	done
 	forbid_daemons
 	have_lists || apt-get update -q
 	# Old lists name files that the mirror has replaced since: once more with new ones.
 	get || { apt-get update -q && get; }
 	# They must not start at the next boot either, unless they were the host's before.
-	for daemon in corosync tgt; do
-		case " $wanted" in
-		*" $daemon "*) systemctl disable -q "$daemon" 2>/dev/null || : ;;
-		esac
+	for daemon in $new_daemons; do
+		systemctl disable -q "$daemon" 2>/dev/null || :
 	done
 }
 
