@@ -128,14 +128,40 @@ static void check_option(const struct corosync_settings *c, enum quorum_option i
 			    rule->key);
 }
 
+/* What corosync calls this node, if that is not @self; else NULL. */
+static const char *other_name(const struct corosync_settings *c, const char *self)
+{
+	for (size_t i = 0; *self && i < c->nodes; i++)
+		if (c->named[i].node == c->self && strcmp(c->named[i].name, self) != 0)
+			return c->named[i].name;
+	return NULL;
+}
+
+static void check_renamed(const struct check_facts *f, findings *ret)
+{
+	static const struct advice advice = {
+		SEVERITY_NOTE, "commands and rules know a node by the name that it joined with",
+		"for the new name: drain the node, 'domus cluster leave', restart domus-agentd, "
+		"'domus cluster join'"
+	};
+	const char *name = other_name(&f->corosync, f->status->node_name);
+
+	if (name)
+		finding_add(ret, &advice, "this node", "corosync calls it %.64s, Domus %s", name,
+			    f->status->node_name);
+}
+
 void check_ring(const struct check_facts *f, findings *ret)
 {
 	const struct corosync_settings *c = &f->corosync;
+	size_t before = ret->n;
 
 	if (!c->known)
 		return;
 	for (size_t i = 0; i < c->nodes; i++)
 		check_name(c, i, ret);
+	if (ret->n == before)
+		check_renamed(f, ret);
 	check_provider(c, ret);
 	check_secauth(c, ret);
 	check_two_node(c, ret);
@@ -165,6 +191,11 @@ int check_beginning(const struct corosync_settings *c, bool joins, const char *s
 			     "this node's agent has begun as \"%s\", which is no name: restart "
 			     "domus-agentd",
 			     self);
+	else if (!found.n && other_name(c, self))
+		rc = err_set(ret_err, -EINVAL,
+			     "this node's agent has begun as %s, but corosync calls the node %s "
+			     "now: restart domus-agentd",
+			     self, other_name(c, self));
 	check_provider(c, &found);
 	check_secauth(c, &found);
 	check_two_node(c, &found);

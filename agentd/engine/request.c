@@ -225,11 +225,19 @@ static void why_not_current(const struct engine *e, const struct ledger_status *
 		err_set(ret, -EAGAIN, "this node is still catching up with the others");
 }
 
+/* Commands know a node by the name that it joined with, whatever corosync.conf says by now. */
+static const char *own_name(const struct engine *e)
+{
+	const struct node *n = model_node(state_model(e->state), e->node);
+
+	return n ? n->name : e->node_name;
+}
+
 void engine_status(struct engine *e, struct engine_status *ret)
 {
 	struct err why = { 0 };
 
-	*ret = (struct engine_status){ .node = e->node, .node_name = e->node_name, .clock_us = engine_clock(e).us };
+	*ret = (struct engine_status){ .node = e->node, .node_name = own_name(e), .clock_us = engine_clock(e).us };
 	ret->ledger.why_not_open = "";
 	ret->ledger.age_us = -1;
 	if (e->ledger)

@@ -43,6 +43,8 @@ int apply_check_grant(const struct model *m, const struct guest *g, const struct
 			       "node %s is no longer there in the life that was meant", n->name);
 	if (n->fence_operation)
 		return err_set(ret_err, -ESTALE, "node %s is being fenced", n->name);
+	if (m->level >= 5 && (n->shutdown || n->drain))
+		return err_set(ret_err, -ESTALE, "node %s takes no guests any more", n->name);
 	busy = model_busy_volume(m, g);
 	if (busy)
 		return err_set(ret_err, -ESTALE,

@@ -7,7 +7,7 @@ from typing import Callable
 
 import pytest
 
-from clusterkit import Cluster
+from clusterkit import Cluster, refusal
 from labkit import DomusFailed, Lab, domus, wait_for
 
 PROVIDER = "provider: corosync_votequorum"
@@ -49,6 +49,32 @@ def test_two_node_left_over(make_lab: Callable[..., Lab]) -> None:
     node.exec("corosync-cfgtool", "-R")
     wait_for(lambda: "2Node" not in node.exec("corosync-quorumtool", "-s", check=False).stdout, 10, "two_node stays in force")
     assert domus(node, "cluster", "init", "office")["cluster"] == "office"
+
+
+def test_renamed_in_corosync(make_lab: Callable[..., Lab]) -> None:
+    """No cluster begins under an outdated name; a member that is renamed later still finds itself when it shuts down."""
+    lab = make_lab(1)
+    node = lab.nodes[0]
+    conf = node.folder / "etc/corosync.conf"
+
+    def rename(old: str, new: str) -> None:
+        conf.write_text(conf.read_text().replace(f"name: {old}\n", f"name: {new}\n"))
+        node.exec("corosync-cfgtool", "-R")
+        wait_for(lambda: f"calls it {new}" in node.exec("domus", "check", check=False).stdout, 10, "the new name is not seen")
+
+    def restart() -> None:
+        node.agent("restart")
+        wait_for(lambda: Cluster(lab).status(node), 10, "the agent does not answer")
+
+    wait_for(lambda: is_connected(lab), 10, "the agent does not find corosync")
+    rename("n1", "alpha")
+    assert "restart domus-agentd" in refusal(lambda: domus(node, "cluster", "init", "office")).text
+    restart()
+    domus(node, "cluster", "init", "office")
+    rename("alpha", "beta")
+    restart()
+    Cluster(lab).wait_node("alpha", "online")
+    assert "alpha is empty" in node.exec("domus", "node", "shutdown").stdout
 
 
 def ring(lab: Lab) -> set[str]:

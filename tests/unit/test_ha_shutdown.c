@@ -172,9 +172,27 @@ static void test_activate(void **state)
 	arena_free(a);
 }
 
+/* The leader has chosen a node, and that node's shutdown reaches the ledger first. */
+static void test_decided_before(void **state)
+{
+	struct arena *a = arena_new(2, false);
+	struct command start = { .kind = CMD_GUEST_START, .name = "web1", .node = 1, .incarnation = arena_life(a, 1) };
+
+	(void)state;
+	a->m->level = 5;
+	assert_int_equal(arena_define(a, "web1", 128), 0);
+	assert_int_equal(arena_want(a, "web1", DESIRED_RUNNING), 0);
+	assert_int_equal(arena_kind(a, CMD_NODE_SHUTDOWN, "", 1), 0);
+	assert_int_equal(arena_apply(a, &start), -ESTALE);
+	arena_decide(a);
+	arena_is(a, "web1", GUEST_STARTING, 2);
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_decided_before),
 		cmocka_unit_test(test_migrate), cmocka_unit_test(test_stop),  cmocka_unit_test(test_wait),
 		cmocka_unit_test(test_lost_meanwhile), cmocka_unit_test(test_stays), cmocka_unit_test(test_order),
 		cmocka_unit_test(test_activate),
