@@ -51,7 +51,7 @@ int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 
 bool cli_flag(const struct cli *cli, enum cli_option o)
 {
-	return cli->options[o] || (cli->verb && cli->verb->preset & 1u << o);
+	return cli->options[o] || (cli->verb && cli->verb->preset & UINT64_C(1) << o);
 }
 
 void cli_print_json(struct cli *cli, const struct reply *r, const json_t *result)
@@ -295,12 +295,12 @@ static const struct cli_verb *verb_find(const struct cli_noun *noun, const char 
 /* The number of arguments, and options that this verb does not know. */
 static int check_args(struct cli *cli)
 {
-	unsigned int allowed = cli->verb->options | OPT(JSON) | OPT(SOCKET) | OPT(HELP);
+	uint64_t allowed = cli->verb->options | OPT(JSON) | OPT(SOCKET) | OPT(HELP);
 	char verb[64];
 
 	where(cli, verb, sizeof(verb));
 	for (int o = 0; o < OPT_MAX; o++)
-		if (cli->options[o] && !(allowed & 1u << o))
+		if (cli->options[o] && !(allowed & UINT64_C(1) << o))
 			return cli_error(cli, EXIT_USAGE, "%s: no option %s: see: domus %s --help",
 					 verb, cli_options[o].name, verb);
 	if (cli->n_args < cli->verb->min || (cli->verb->max >= 0 && cli->n_args > cli->verb->max))

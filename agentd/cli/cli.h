@@ -50,7 +50,7 @@ enum cli_option {
 	OPT_SHA256,
 	OPT_MAX
 };
-#define OPT(name) (1u << OPT_##name)
+#define OPT(name) (UINT64_C(1) << OPT_##name)
 
 /* The world outside, so that tests can stand in for it. */
 struct cli_io {
@@ -86,10 +86,10 @@ struct cli_verb {
 	const char *name;		/* NULL ends a table; "": the noun alone */
 	const char *args;		/* for people */
 	int min, max;			/* of arguments; max -1: any */
-	unsigned int options;		/* besides --json, --socket, --help */
+	uint64_t options;		/* besides --json, --socket, --help */
 	const char *help;
 	cli_fn *run;
-	unsigned int preset;		/* of an alias: flags that are as good as given */
+	uint64_t preset;		/* of an alias: flags that are as good as given */
 };
 
 struct cli_noun {

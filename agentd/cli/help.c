@@ -51,12 +51,12 @@ static void verb_line(FILE *f, const struct cli_noun *noun, const struct cli_ver
 		fprintf(f, "  %-36s  %s\n", usage, v->help);
 }
 
-static void option_lines(FILE *f, unsigned int options)
+static void option_lines(FILE *f, uint64_t options)
 {
 	for (int o = 0; o < OPT_MAX; o++) {
 		char text[64];
 
-		if (!(options & 1u << o))
+		if (!(options & UINT64_C(1) << o))
 			continue;
 		snprintf(text, sizeof(text), "%s%s%s", cli_options[o].name,
 			 cli_options[o].argument ? " " : "",
@@ -78,7 +78,7 @@ void cli_help(FILE *f)
 
 void cli_help_noun(FILE *f, const struct cli_noun *noun)
 {
-	unsigned int options = 0;
+	uint64_t options = 0;
 
 	fprintf(f, "domus %s: %s\n\n", noun->name, noun->help);
 	for (const struct cli_verb *v = noun->verbs; v->name; v++) {

@@ -89,7 +89,7 @@ def try_pure(lint):
     write("pure", PURE_C)
     os.makedirs("objects/pure")
     for name in PURE_C:
-        subprocess.run([os.environ.get("CC", "cc"), "-O1", "-c", "-o",
+        subprocess.run([*os.environ.get("CC", "cc").split(), "-O1", "-c", "-o",
                         f"objects/pure/{name[:-2]}.o", f"pure/{name}"], check=True)
     room = lint.Room("pure", "pure", [], ["%"])
     yield "check_pure", blamed(lint.check_pure([room], "objects")) == PURE_BAD
