@@ -40,9 +40,8 @@ def choose(config: pytest.Config, items: list[pytest.Item]) -> None:
     """LAB=main keeps the main tests, LAB=rest all others."""
     part, main = os.environ.get("LAB"), main_tests()
     names = {item: f"{Path(str(item.path)).name}::{getattr(item, 'originalname', item.name)}" for item in items}
-    if gone := main - set(names.values()):
-        if len({item.path for item in items}) > 1 and not config.option.keyword:
-            raise pytest.UsageError(f"tests/lab/main names what is not there: {', '.join(sorted(gone))}")
+    if part and not config.option.keyword and (gone := main - set(names.values())):
+        raise pytest.UsageError(f"tests/lab/main names what is not there: {', '.join(sorted(gone))}")
     if part in ("main", "rest"):
         out = [item for item in items if (names[item] in main) != (part == "main")]
         config.hook.pytest_deselected(items=out)

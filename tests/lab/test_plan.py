@@ -92,3 +92,14 @@ def test_guests_that_belong_together_migrate_as_one(cluster: Cluster) -> None:
     cluster.ask("guest", "migrate", "web1", "n2")
     assert (cluster.guest("web2")["node"], cluster.guest("web2")["state"]) == ("n2", "running")
     cluster.ask("policy", "apply", "-", "--force", stdin="")
+
+
+def test_status_is_short_and_events_can_be_chosen(cluster: Cluster) -> None:
+    """Guests that are as wanted are only counted; `why` and `events` give one event the same number."""
+    cluster.run("web1", on="n2")
+    cluster.settle()
+    said = cluster.node("n1").exec("domus", "status").stdout
+    assert "running" in said and "as wanted" in said and "web1" not in said
+    events = cluster.ask("events", "--guest", "web1", "--node", "n2", "--since", "1h")["events"]
+    assert {event["subject"] for event in events} == {"web1"}
+    assert events[-1]["seq"] == cluster.ask("why", "web1")["reasons"][-1]["seq"]

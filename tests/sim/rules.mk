@@ -39,7 +39,7 @@ $(B)/domus-sim: $(B)/bin/domus-sim
 #	make seeds-of-two [SEEDS_OF_TWO=150]		clusters of two nodes
 #	make fresh-seeds [FRESH_SECONDS=300] [FIRST=n] [JOBS=2]	others each time
 #	make crash-points [SAMPLE=k] [JOBS=2]		a crash at each of them
-#	make check-sim					what make check does: all of the above, some mutants, the quick models
+#	make check-sim					all of the above, some mutants, the quick models
 FRESH_SECONDS ?= 300
 SEEDS_OF_TWO ?= 150
 .PHONY: sim seeds-of-two fresh-seeds crash-points check-sim
