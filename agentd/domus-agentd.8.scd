@@ -17,7 +17,7 @@ which node may run which, what nodes are lost and proven off. Each agent starts,
 that ledger says. *domus*(8) is how people and programs talk to it.
 
 The agent may end and be started again at any time: its guests go on, and the next agent finds and adopts them. While it
-is away nobody watches over them; the rest of the cluster waits 30 seconds for it, then has the node fenced.
+is away they are not watched; the rest of the cluster waits 30 seconds for it, then has the node fenced.
 
 # OPTIONS
 

@@ -26,7 +26,7 @@ static const char *const domain_event_names[DOMAIN_EVENT_MAX] = {
 	[DOMAIN_EV_SENT] = "sent",         [DOMAIN_EV_FAILED] = "failed",
 	[DOMAIN_EV_READY] = "ready",       [DOMAIN_EV_GONE] = "gone",
 	[DOMAIN_EV_RECEIVES] = "receives", [DOMAIN_EV_FILLS] = "fills",
-	[DOMAIN_EV_LINGERS] = "lingers",
+	[DOMAIN_EV_LINGERS] = "lingers",   [DOMAIN_EV_OBJECTS] = "objects",
 };
 TABLE_DEFINE(domain_event, enum domain_event, DOMAIN_EVENT_MAX);
 

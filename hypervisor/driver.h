@@ -51,6 +51,7 @@ enum domain_event {
 	DOMAIN_EV_FILLS,
 	/* the process has ended (state ENDING), but what it wrote to a server may still be on its way there: @why says what is waited for */
 	DOMAIN_EV_LINGERS,
+	DOMAIN_EV_OBJECTS,	/* a target says why it cannot take the guest; FAILED or GONE follows */
 	DOMAIN_EV_GONE,		/* the process is no more, and neither is anything that it wrote on its way; @domain is invalid when the call returns */
 	DOMAIN_EVENT_MAX,
 	DOMAIN_EVENT_INVALID = -1

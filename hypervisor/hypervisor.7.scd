@@ -11,7 +11,7 @@ it sees; which step comes next, and whether it is allowed at that instant, is de
 make that safe:
 
 - A driver never runs a guest's virtual CPUs by itself. The only exception is a migration's source that
-  has not yet said _sent_: if the migration fails it runs again, since nobody else may.
+  has not yet said _sent_: if the migration fails it runs again, since no other node may.
 - A process outlives the agent that started it. The next agent adopts it.
 - Nothing blocks. Each call answers once, later, from the loop.
 
@@ -96,7 +96,7 @@ refused (EINVAL), and so is a second step while one is under way (EALREADY); nei
 
 . The target: *prepare_in*. It starts a process for the guest and listens at the node's addresses on the ring, and at no other.
 . The source: *send*. It connects to one of these addresses and gives the connection to QEMU. The guest goes on.
-. The source says _sent_, the target says _loaded_, in either order. Nobody runs.
+. The source says _sent_, the target says _loaded_, in either order. Neither side runs.
 . The hand-over is agreed on by the cluster. From here on the source may only be killed.
 . The target: *activate*. It takes the disks and runs: about 2 ms.
 . The source: *kill*.
@@ -128,7 +128,7 @@ _UUID_.agent.qmp
 	The agent's monitor.
 
 _UUID_.guard.qmp
-	A second one, for whoever must freeze or check the guest while no agent answers.
+	A second one, for a program that must freeze or check the guest while no agent answers.
 
 _UUID_.port
 	The host's end of the guest's port, if its specification has *"guest_agent": true*. The driver does not connect to it: QEMU says whether it is

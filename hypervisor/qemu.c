@@ -16,7 +16,7 @@ struct domain *qemu_domain_new(struct qemu *q, const struct qemu_record *record)
 
 	d->q = q;
 	d->record = *record;
-	d->pidfd = -1;
+	d->pidfd = d->words = -1;
 	d->info.uuid = record->uuid;
 	STRCPY(d->info.name, record->name);
 	d->info.epoch = record->epoch;
@@ -54,6 +54,7 @@ void qemu_domain_free(struct domain *d)
 	loop_fd_remove(d->pid_watch);
 	if (d->pidfd >= 0)
 		close(d->pidfd);
+	qemu_words_drop(d);
 	qmp_conn_free(d->qmp);
 	vec_free(&d->kills);
 	free(d);

@@ -80,6 +80,7 @@ static void target_capable(void *ctx, const struct err *err, const struct json_t
 
 void qemu_listen(struct domain *d)
 {
+	qemu_words_keep(d);
 	qmp_conn_call(d->qmp, "migrate-set-capabilities", qemu_migrate_capabilities, target_capable,
 		      d);
 }
@@ -96,12 +97,15 @@ static void target_loaded(void *ctx, const struct err *err, const struct json_t 
 		qemu_event(d, DOMAIN_EV_FAILED, "what arrived is not a guest that could go on");
 		return;
 	}
+	qemu_words_drop(d);
 	d->info.state = DOMAIN_LOADED;
 	qemu_event(d, DOMAIN_EV_LOADED, "everything is here");
 }
 
 void qemu_incoming_event(struct domain *d, const char *status)
 {
+	if (strcmp(status, "failed") == 0)
+		qemu_words_tell(d);
 	if (strcmp(status, "completed") == 0)
 		qmp_conn_call(d->qmp, "query-status", NULL, target_loaded, d);
 	else if (strcmp(status, "active") == 0)

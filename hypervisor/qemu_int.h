@@ -86,6 +86,7 @@ struct domain {
 	struct domain_info info;
 	struct qemu_record record; /* as it stands in the run folder */
 	int pidfd;
+	int words; /* its standard error while it receives (qemu_words.c), or -1 */
 	struct loop_fd *pid_watch;
 	struct qmp_conn *qmp;
 	enum step step;
@@ -234,6 +235,11 @@ void qemu_adopt(void *drv);
 void qemu_adopt_ask(struct domain *d);
 void qemu_adopt_known(struct domain *d); /* tells found(), if that is owed */
 void qemu_adopt_check(struct qemu *q); /* tells adopted() when nothing is owed any more */
+
+/* qemu_words.c: keeps what a receiving QEMU complains of, and tells it once as DOMAIN_EV_OBJECTS. */
+void qemu_words_keep(struct domain *d);
+void qemu_words_tell(struct domain *d);
+void qemu_words_drop(struct domain *d);
 
 /* qemu_incoming.c: the target's end, and what both ends need. */
 extern const char qemu_migrate_capabilities[]; /* the same on both ends */

@@ -213,6 +213,7 @@ static void process_ended(void *ctx, int fd, uint32_t revents)
 
 	(void)fd;
 	(void)revents;
+	qemu_words_tell(d);
 	qemu_left_end(d, d->info.state == DOMAIN_ENDING ? "killed" : "its QEMU ended unexpectedly");
 }
 

@@ -151,3 +151,5 @@ COMMAND(NODE_AWAY, node_away, "node-away", 5, "node incarnation size")
 COMMAND(POOL_KNOWN, pool_known, "pool-known", 5, "name text")
 /* executors; size: the site that the node finds under the pool's path, 0: none (policy/sites.h) */
 COMMAND(POOL_SEEN, pool_seen, "pool-seen", 5, "name node size")
+/* executors; text: why the hypervisor of a migration's target `node` cannot take the guest */
+COMMAND(REPORT_OBJECTION, report_objection, "report-objection", 5, "name node epoch text")

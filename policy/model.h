@@ -18,7 +18,8 @@
 #define MODEL_TEXT_MAX	 256
 #define MODEL_PATH_MAX	 1024
 #define MODEL_PARAMS_MAX 32
-#define MODEL_EVENTS_MAX 1000	/* the newest are kept */
+#define MODEL_EVENTS_MAX 10000	/* the newest are kept */
+#define MODEL_EVENTS_LEVEL4 1000
 #define MODEL_REASONS_MAX 16	/* per guest, the newest */
 #define MODEL_MEMBERS_MAX 64	/* agents in the group */
 #define COMMAND_SPEC_MAX    (20 * 1024)	/* bytes of a guest's specification */
@@ -95,7 +96,7 @@ struct move {
 	uint32_t downtime_ms, total_ms;	/* as the hypervisor reported */
 	int64_t began_us, deadline_us;	/* ledger time */
 	bool drain;			/* because its node is being drained */
-	char failed[MODEL_TEXT_MAX];	/* while CANCELLING: what failed, and why */
+	char failed[MODEL_TEXT_MAX];	/* while CANCELLING: what failed, and why; while SENDING: the target's objection */
 };
 
 /* The last migration that came to its end. index 0: there was none. */
@@ -442,7 +443,9 @@ struct operation {
 };
 
 struct event {
-	uint64_t seq;			/* 1, 2, 3 ... without gaps */
+	uint64_t seq;			/* 1, 2, 3 ...; one that was repeated leaves a gap (events.h) */
+	uint32_t repeats;		/* earlier occurrences that it stands for; since level 5 */
+	int64_t first_us;		/* when the first of them was */
 	uint64_t index;
 	int64_t time_us;
 	char subject[MODEL_NAME_MAX];	/* the guest, node or volume */

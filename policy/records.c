@@ -307,8 +307,12 @@ const struct record_type operation_record = RECORD(operation, operation_rows);
 /* ---- the model ---- */
 
 static const struct field event_rows[] = {
-	ROW(2, U64, event, index, ALWAYS),   ROW(1, U64, event, seq, ALWAYS),
-	TEXT(4, event, subject, ALWAYS),     TEXT(5, event, text, ALWAYS),
+	ROW(150, I64, event, first_us, .since = 5),
+	ROW(2, U64, event, index, ALWAYS),
+	ROW(151, U32, event, repeats, .since = 5),
+	ROW(1, U64, event, seq, ALWAYS),
+	TEXT(4, event, subject, ALWAYS),
+	TEXT(5, event, text, ALWAYS),
 	ROW(3, I64, event, time_us, ALWAYS),
 };
 static const struct record_type event_record = RECORD(event, event_rows);

@@ -13,9 +13,9 @@ the node and the *epoch* of the grant.
 A volume is one of:
 
 *not in use*
-	nobody may open it;
+	no node may open it;
 *private*
-	its owner may, and nobody else: the normal state of a running guest's disk;
+	its owner may, and no other node: the normal state of a running guest's disk;
 *shared*
 	its owner and the target of a live migration may, while that lasts; or several guests, see below.
 
@@ -199,7 +199,7 @@ install -m 600 ~/ca-cert.pem ~/client-cert.pem ~/client-key.pem .
 
 A folder that is there is used as a whole: when a file is missing, or others than root could read a secret or change anything, this node does not use the pool, and tells which file it is. New files hold for guests that start, or migrate, from then on.
 
-Without them whoever reaches the server can write to its disks: give it a network of its own, or let it take only the nodes' addresses.
+Without them any host that reaches the server can write to its disks: give it a network of its own, or let it take only the nodes' addresses.
 
 A write that was under way when a guest's process ended would reach the server later, over newer data. So the node destroys the connections that the process has left, and only then
 says that the process has ended. If the node's kernel cannot do that (it takes _CONFIG_INET_DIAG_DESTROY_, which Debian has), the node waits until they are over by themselves, which can take minutes; the agent's log names the server.

@@ -175,6 +175,6 @@ static int run_capacity(struct cli *cli)
 
 const struct cli_verb cli_capacity_verbs[] = {
 	{ "", "[FACT]", 0, 1, OPT(LOSSES) | OPT(FROM) | OPT(RULES) | OPT(CURRENT),
-	  "which nodes, or racks, or whatever nodes share by a fact, may fail", run_capacity, 0 },
+	  "which nodes may fail; with a FACT such as rack: which racks", run_capacity, 0 },
 	{ 0 }
 };

@@ -217,8 +217,8 @@ static int run_revert(struct cli *cli)
 const struct cli_verb cli_snapshot_verbs[] = {
 	{ "list", "[" WHOSE "]", 0, 1, OPT(CURRENT), "what was kept, and when", run_list, 0 },
 	{ "create", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "keep what its disks hold at this moment", run_take, 0 },
-	{ "delete", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "forget that", run_forget, 0 },
-	{ "revert", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "as it was then; what came after is lost", run_revert, 0 },
+	{ "delete", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "delete a snapshot", run_forget, 0 },
+	{ "revert", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "put the disks back to a snapshot; later writes are lost", run_revert, 0 },
 	{ 0 }
 };
 

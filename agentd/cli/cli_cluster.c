@@ -86,7 +86,7 @@ static int run_disarm(struct cli *cli)
 }
 
 const struct cli_verb cli_disarm_verbs[] = {
-	{ "", "", 0, 0, 0, "fence nobody, recover and move nothing, until domus arm", run_disarm, 0 },
+	{ "", "", 0, 0, 0, "fence no node, recover and move nothing, until domus arm", run_disarm, 0 },
 	{ 0 }
 };
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus events: what has happened, and what happens from now on. */
+#include "event_filter.h"
 #include "show.h"
 
 #include "base/mem.h"
@@ -14,11 +15,12 @@ static void print_events(struct cli *cli, const json_t *events)
 	size_t i;
 
 	json_array_foreach(events, i, ev) {
-		_cleanup_(buf_free) struct buf when = { 0 }, subject = { 0 }, text = { 0 };
+		_cleanup_(buf_free) struct buf when = { 0 }, subject = { 0 }, said = { 0 }, text = { 0 };
 
 		text_time(&when, cli_int(ev, "time_us"));
 		text_safe(&subject, cli_str(ev, "subject"));
-		text_safe(&text, cli_str(ev, "text"));
+		show_event_text(&said, ev);
+		text_safe(&text, buf_cstr(&said));
 		fprintf(cli->io->out, "%5" PRId64 "  %s  %-12s  %s\n", cli_int(ev, "seq"),
 			buf_cstr(&when), subject.len ? buf_cstr(&subject) : "-", buf_cstr(&text));
 	}
@@ -36,7 +38,7 @@ static void print_events_json(struct cli *cli, const json_t *events)
 	}
 }
 
-static int follow_events(struct cli *cli, int64_t after)
+static int follow_events(struct cli *cli, const struct event_filter *filter, int64_t after)
 {
 	void (*print)(struct cli *, const json_t *) =
 		cli_flag(cli, OPT_JSON) ? print_events_json : print_events;
@@ -52,6 +54,7 @@ static int follow_events(struct cli *cli, int64_t after)
 			&r);
 		if (ret == 0) {
 			cli_watch_current(cli, &r);
+			event_filter_apply(filter, json_object_get(r.result, "events"));
 			print(cli, json_object_get(r.result, "events"));
 			after = cli_int(r.result, "last");
 		}
@@ -93,6 +96,10 @@ static int ask(struct cli *cli, struct reply *ret)
 	*ret = (struct reply){ 0 };
 	if (cli_flag(cli, OPT_FOLLOW) && cli_flag(cli, OPT_CURRENT))
 		return cli_error(cli, EXIT_USAGE, "events: --current is not for --follow, which goes on anyhow");
+	if (cli_flag(cli, OPT_SINCE) && !event_filter_time(cli->options[OPT_SINCE], 0, &after))
+		return cli_error(cli, EXIT_USAGE, "events: --since: %s is no time: write 10min, 2h, 1d, 14:05 or \"2026-03-01 14:05\"", cli->options[OPT_SINCE]);
+	if (!text && (cli_flag(cli, OPT_SINCE) || cli_flag(cli, OPT_GUEST) || cli_flag(cli, OPT_NODE)))
+		text = "0";
 	if (!text)
 		return cli_call(cli, METHOD_EVENTS, NULL, ret);
 	after = strtoll(text, &rest, 10);
@@ -112,6 +119,8 @@ static void tell(struct cli *cli, const struct reply *r)
 		print_events_json(cli, events);
 	} else if (!cli_json(cli, r)) {
 		print_events(cli, events);
+		if (!follows && !json_array_size(events))
+			fputs("no such events are kept\n", cli->io->out);
 		if (!follows)
 			show_index(cli, r);
 	}
@@ -119,18 +128,22 @@ static void tell(struct cli *cli, const struct reply *r)
 
 static int run_events(struct cli *cli)
 {
+	struct event_filter filter = { .guest = cli->options[OPT_GUEST], .node = cli->options[OPT_NODE] };
 	struct reply r;
 	int ret = ask(cli, &r);
 	int64_t last = cli_int(r.result, "last");
 
+	if (cli_flag(cli, OPT_SINCE))
+		event_filter_time(cli->options[OPT_SINCE], r.now_us, &filter.since_us);
+	event_filter_apply(&filter, json_object_get(r.result, "events"));
 	if (ret == 0)
 		tell(cli, &r);
 	reply_clear(&r);
-	return ret == 0 && cli_flag(cli, OPT_FOLLOW) ? follow_events(cli, last) : ret;
+	return ret == 0 && cli_flag(cli, OPT_FOLLOW) ? follow_events(cli, &filter, last) : ret;
 }
 
 const struct cli_verb cli_events_verbs[] = {
-	{ "", "[--follow] [--after N]", 0, 0, OPT(FOLLOW) | OPT(AFTER) | OPT(CURRENT), "what has happened",
+	{ "", "[--follow] [--after N]", 0, 0, OPT(FOLLOW) | OPT(AFTER) | OPT(SINCE) | OPT(GUEST) | OPT(NODE) | OPT(CURRENT), "what has happened",
 	  run_events, 0 },
 	{ 0 }
 };

@@ -58,7 +58,7 @@ static int run_set(struct cli *cli)
 		json_decref(params);
 		return ret;
 	}
-	snprintf(done, sizeof(done), none ? "%s has no fence device now" : "%s is fenced by %s",
+	snprintf(done, sizeof(done), none ? "%s has no fence device now" : "%s has the fence device %s now",
 		 cli->args[0], cli->args[1]);
 	order = json_pack("{s:s, s:s, s:o, s:b}", "node", cli->args[0], "agent", none ? "" : cli->args[1], "params", params, "power_on",
 			  (int)cli_flag(cli, OPT_POWER_ON));
@@ -122,7 +122,7 @@ static int run_test(struct cli *cli)
 	if (ret)
 		cli_error(cli, ret, "fence test %s: %s", cli->args[0], cli_str(r.result, "why"));
 	else
-		fprintf(cli->io->out, "%s: its device answers %s: it is %s\n", cli->args[0], cli_str(r.result, "asked_by"),
+		fprintf(cli->io->out, "%s: %s has asked its device: the power is %s\n", cli->args[0], cli_str(r.result, "asked_by"),
 			cli_str(r.result, "power"));
 	reply_clear(&r);
 	return ret;
@@ -132,6 +132,6 @@ const struct cli_verb cli_fence_verbs[] = {
 	{ "list", "", 0, 0, OPT(CURRENT), "all nodes' fence devices, without secrets", run_list, 0 },
 	{ "set", "NODE AGENT|none [KEY=VALUE|KEY=@FILE]...", 2, -1, OPT(POWER_ON) | OPT(FORCE),
 	  "how this node is switched off; @FILE: the value is its first line", run_set, 0 },
-	{ "test", "NODE", 1, 1, 0, "ask its device how the node stands; nothing is switched", run_test, 0 },
+	{ "test", "NODE", 1, 1, 0, "ask the device whether the node's power is on; nothing is switched", run_test, 0 },
 	{ 0 }
 };

@@ -205,7 +205,7 @@ const struct cli_verb cli_node_verbs[] = {
 	{ "drain", "NODE", 1, 1, OPT(NO_WAIT), "move its guests away and take no new ones",
 	  node_drain, 0 },
 	{ "shutdown", "[NODE]", 0, 1, OPT(STOP) | OPT(NO_WAIT),
-	  "the same before this node, or that one, is switched off, as rules say", node_shutdown, 0 },
+	  "empty a node (default: this one) before it is switched off", node_shutdown, 0 },
 	{ "activate", "NODE", 1, 1, 0, "take guests again", run_activate, 0 },
 	{ "fence", "NODE", 1, 1, OPT(YES) | OPT(NO_WAIT), "cut its power (asks first)", run_fence,
 	  0 },

@@ -6,6 +6,7 @@
 #include "text.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 /* One line of text that came from the cluster. */
 static void print_safe(struct cli *cli, const struct buf *line)
@@ -71,7 +72,7 @@ static void disarmed(struct cli *cli, const json_t *d)
 
 	if (!json_is_object(d))
 		return;
-	buf_str(&line, "DISARMED: nobody is fenced, nothing is recovered or moved by itself; since ");
+	buf_str(&line, "DISARMED: no node is fenced, nothing is recovered or moved by itself; since ");
 	text_time(&line, cli_int(d, "time_us"));
 	buf_printf(&line, ", %s: domus arm ends it", cli_str(d, "by"));
 	print_safe(cli, &line);
@@ -97,6 +98,52 @@ static void operations(struct cli *cli, const json_t *list)
 	text_table_free(&t);
 }
 
+/* A guest that stays on a drained node, or whose node does not answer, is worth a look. */
+static bool is_on_good_node(const json_t *guest, const json_t *nodes)
+{
+	json_t *node;
+	size_t i;
+
+	json_array_foreach(nodes, i, node)
+		if (!strcmp(cli_str(node, "name"), cli_str(guest, "node")))
+			return !strcmp(cli_str(node, "state"), "online");
+	return true;
+}
+
+static bool is_as_wanted(const json_t *guest, const json_t *nodes)
+{
+	const char *state = cli_str(guest, "state");
+
+	return !strcmp(state, cli_str(guest, "desired")) && !cli_bool(guest, "wants_move") && is_on_good_node(guest, nodes) &&
+	       !(!strcmp(state, "running") && json_is_false(json_object_get(guest, "ready")));
+}
+
+/* Guests that are in trouble or under way get a line each; the others are counted. */
+static void guests(struct cli *cli, const struct reply *r)
+{
+	static const char *const states[] = { "running", "paused", "stopped" };
+	json_t *listed = json_array(), *guest;
+	_cleanup_(buf_free) struct buf sum = { 0 };
+	size_t counts[ARRAY_SIZE(states)] = { 0 }, i;
+
+	json_array_foreach(json_object_get(r->result, "guests"), i, guest) {
+		bool fine = is_as_wanted(guest, json_object_get(r->result, "nodes"));
+
+		for (size_t k = 0; k < ARRAY_SIZE(states); k++)
+			counts[k] += fine && !strcmp(cli_str(guest, "state"), states[k]);
+		if (!fine)
+			json_array_append(listed, guest);
+	}
+	for (size_t k = 0; k < ARRAY_SIZE(states); k++)
+		if (counts[k])
+			buf_printf(&sum, "%s%zu %s", sum.len ? ", " : "", counts[k], states[k]);
+	if (json_array_size(listed) || !sum.len)
+		show_guests(cli, listed, r->now_us);
+	if (sum.len)
+		fprintf(cli->io->out, "%sguests: %s, as wanted (domus guest list)\n", json_array_size(listed) ? "other " : "", buf_cstr(&sum));
+	json_decref(listed);
+}
+
 static int run_status(struct cli *cli)
 {
 	struct reply r;
@@ -111,7 +158,7 @@ static int run_status(struct cli *cli)
 		fputc('\n', cli->io->out);
 		show_nodes(cli, json_object_get(r.result, "nodes"));
 		fputc('\n', cli->io->out);
-		show_guests(cli, json_object_get(r.result, "guests"), r.now_us);
+		guests(cli, &r);
 		operations(cli, json_object_get(r.result, "operations"));
 		show_alarms(cli, json_object_get(r.result, "alarms"));
 	}
@@ -120,6 +167,6 @@ static int run_status(struct cli *cli)
 }
 
 const struct cli_verb cli_status_verbs[] = {
-	{ "", "", 0, 0, OPT(CURRENT), "the cluster, its nodes, its guests, what is under way", run_status, 0 },
+	{ "", "", 0, 0, OPT(CURRENT), "the cluster, its nodes, what is in trouble or under way", run_status, 0 },
 	{ 0 }
 };

@@ -308,7 +308,7 @@ const struct cli_verb cli_volume_verbs[] = {
 	  volume_run_clone, 0 },
 	{ "cancel", "[POOL/]NAME", 1, 1, OPT(NO_WAIT), "give up a copy, a snapshot, an import or an export", volume_run_cancel, 0 },
 	{ "adopt", "[POOL/]NAME", 1, 1, OPT(SHARED), "take in what lies in the pool already", run_adopt, 0 },
-	{ "forget", "[POOL/]NAME", 1, 1, 0, "the opposite: what is on it stays", run_forget, 0 },
+	{ "forget", "[POOL/]NAME", 1, 1, 0, "forget a volume, and keep its data in the pool", run_forget, 0 },
 	{ "delete", "[POOL/]NAME", 1, 1, OPT(NO_WAIT) | OPT(ZERO) | OPT(DISCARD), "destroy a volume and what is on it",
 	  run_delete, 0 },
 	{ 0 }

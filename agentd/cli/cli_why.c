@@ -51,7 +51,7 @@ static void show_candidates(struct cli *cli, const struct model *m, const char *
 			text_cellf(&t, "%u", c->per_mille);
 		text_cell(&t, c->out ? c->why : buf_cstr(&terms));
 	}
-	fputs("\nIf it was placed now, the cheapest would have it:\n", cli->io->out);
+	fputs("\nIf the guest were placed now, it would go to the node with the lowest cost:\n", cli->io->out);
 	text_table_print(&t, cli->io->out);
 	text_table_free(&t);
 	place_candidates_free(&candidates);

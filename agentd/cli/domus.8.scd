@@ -47,7 +47,8 @@ Options may stand anywhere after the noun.
 
 *status*
 	The cluster at a glance: who leads, the term and the index of the last change that is known here,
-	how long ago the majority was heard; nodes, guests, what is under way, alarms. An alarm about the ledger's
+	how long ago the majority was heard; nodes; guests that are in trouble or under way, and counts of the others (*guest list* and
+	*--json* have them all); alarms, also for a lost node that is not proven off, and for a pool with less than 1 % and 256 MiB free. An alarm about the ledger's
 	disk is told in full by the node that has it; all others tell that this node is silent.
 
 *cluster init* _NAME_
@@ -68,9 +69,9 @@ Options may stand anywhere after the noun.
 *cluster leave* [_NODE_] [*--no-wait*]
 	Takes this node, or that one, out of the cluster. It must be there and empty: *node drain* it first,
 	and stop what stays. Its vote, its record and its fence device go. Refused for the last node that can
-	have guests, and while those who would be left are no majority. Its agent takes no part from then on,
+	have guests, and while the remaining nodes would be no majority. Its agent takes no part from then on,
 	over restarts too, until somebody says *cluster join* on it. Returns when it is out; an order that
-	was given goes on if whoever carries it out is lost.
+	was given goes on if the node that carries it out is lost.
 
 *check*
 	What is set up unwisely: a ring without encryption, with one link, or with several of which one is used at a time, options of votequorum under which quorate does not mean a majority,
@@ -85,16 +86,20 @@ Options may stand anywhere after the noun.
 	nodes do so by themselves now and then: one that differs stops, takes the state of the majority and goes on; where no
 	majority is equal all go on, and *status* shows an alarm.
 
-*events* [*--follow*] [*--after* _N_]
+*events* [*--follow*] [*--after* _N_] [*--since* _TIME_] [*--guest* _GUEST_] [*--node* _NODE_]
 	What has happened, the newest last: the newest 50, or all after the event _N_ that are kept (the
-	cluster keeps the newest 1000); with *--follow* also what happens from now on. With *--json* and
+	cluster keeps the newest 10,000); with *--follow* also what happens from now on. With *--json* and
 	*--follow* each event is one line, an object with its own *index*.
 
+	*--since*, *--guest* and *--node* choose among all that are kept. _TIME_ is an age (*90s*, *10min*, *2h*, *1d*) or local time (*14:05*,
+	*2026-03-01*, *"2026-03-01 14:05"*). A node's events include what guests did there. When a guest or node goes through the same events
+	again within 15 minutes, the list keeps the last round and says how often it came; the earlier rounds leave gaps in the numbers.
+
 *why* _GUEST_|_NODE_
-	The reasons of what was done with it, with the ledger's index of each; of a guest also how it would stand on each node now.
+	The reasons of what was done with it, each with its number in *events*; of a guest also how it would stand on each node now.
 
 *disarm*, *arm*
-	Keeps policy's hands off while people work on the network or on storage: nobody is fenced, nothing is recovered, restarted or moved by
+	Keeps policy's hands off while people work on the network or on storage: no node is fenced, nothing is recovered, restarted or moved by
 	itself. What people order is done. *status* says so until *arm*; what is lost by then is seen to at once.
 
 *request* _ID_
@@ -203,8 +208,8 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	which votes and owns nothing. A node that is away for thirty seconds is fenced if it owns guests.
 	One whose corosync is restarted in an orderly way (*systemctl restart corosync*, an update of its package, *corosync-cfgtool -H*) keeps its guests and has thirty seconds to
 	come back. A corosync that is ended by a signal says nothing beforehand.
-	One that is lost otherwise is fenced at once; but when the cluster had no majority for a while, the last ones to come
-	have as long again, a minute at most.
+	One that is lost otherwise is fenced at once; but when the cluster had no majority for a while, a node that is still missing
+	is given that time once more, a minute at most.
 
 *node drain* _NODE_ [*--no-wait*]
 	Moves its guests away while they run, and takes no new ones. Returns when the node is empty, or
@@ -215,7 +220,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	or stop and wait for it, as a rule says (*shutdown* in *domus-rules*(5)); without one they migrate. Returns when none is left there, or says
 	which stay and why (exit code 4). The node takes guests again when it has booted, or after *node activate*.
 
-	*--stop*: whoever would migrate, or cannot, is asked to stop, and starts on another node if there is room, else on this one when it is
+	*--stop*: each guest that would migrate, or cannot, is asked to stop, and starts on another node if there is room, else on this one when it is
 	back. One that is paused cannot hear that, and is ended.
 
 	It works without the majority too, as when a whole site is switched off: the node then asks its own guests to power off, and what people want of
@@ -247,7 +252,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	a new one. Asks for the node's name first.
 
 *node replace* _OLD_ _NEW_ [*--yes*] [*--no-wait*]
-	The same of _OLD_, but not before _NEW_ is a member or asks to be one (*cluster join* on it, before
+	Removes _OLD_, but not before _NEW_ is a member or asks to be one (*cluster join* on it, before
 	or after) and has caught up: then _OLD_ goes, and _NEW_ votes in its place. *node list* shows what it
 	waits for; *node remove* _OLD_ ends the waiting. A node with a new disk, and its old name, needs
 	none of this: it says *cluster join*.
@@ -264,7 +269,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	agent; another node that lacks it shows an alarm in its *status*.
 
 *fence test* _NODE_
-	Asks a node's device how the node stands; nothing is switched. Exit status 0: the device answers, and could prove that the node is
+	Asks a node's device whether the power is on; nothing is switched. Exit status 0: the device answers, and could prove that the node is
 	off. The nodes ask each device every hour by themselves, and every ten minutes while it does not answer.
 
 *fence list*
@@ -354,7 +359,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	is asked looks at its size and format first. Adopt only what you trust: an image can name other files as its base. What comes from elsewhere is safer with *image import*.
 
 *volume forget* [_POOL_/]_NAME_
-	The opposite: it is no volume of the cluster any more, and what is on it stays; but of a thin copy only as long as nobody changes its base. For disks of servers there is no *delete*.
+	It is no volume of the cluster any more, and what is on it stays; but of a thin copy only as long as nobody changes its base. For disks of servers there is no *delete*.
 
 *volume cancel* [_POOL_/]_NAME_
 	Gives up a copy, a snapshot, an import or an export. Of what was being made nothing is left.
@@ -365,7 +370,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	migrated before that is done, or given up (*volume cancel*). If it ends meanwhile, the snapshot has failed.
 
 *snapshot list* [_GUEST_|_POOL_/_VOLUME_], *snapshot delete* _GUEST_|_POOL_/_VOLUME_ _NAME_
-	What was kept; and no more.
+	Lists snapshots, and deletes one.
 
 *snapshot revert* _GUEST_|_POOL_/_VOLUME_ _NAME_
 	The guest must be stopped. *What was written since is lost*; later snapshots stay.
@@ -429,7 +434,7 @@ A JSON object:
 
 Besides: *uuid*, *cpu*, *vnc*; *mac* of a network card, *readonly* of a disk; *on_poweroff*, *on_reboot*,
 *on_crash*: "stop" or "restart" when the guest ends by itself so ("stop", "restart", "restart"); *stop_timeout_s*: how long it has to power off (60); *restart_max* and
-*restart_window_s*: so many automatic restarts in this time on one node, then elsewhere (3 in 600 s); *resources*: what it
+*restart_window_s*: how often the guest is restarted on one node within this time, before another node is tried (3 in 600 s); *resources*: what it
 needs of things that nodes have a fact of that name for, such as {"gpu": 1}; *guest_agent*: see *READINESS*. Whatever is not known is refused by name.
 
 # READINESS

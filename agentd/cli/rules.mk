@@ -11,3 +11,5 @@ domus.main := agentd/cli/main.c
 domus.may := base policy proto outline client cli
 domus.install := bin
 MANUALS += agentd/cli/domus.8.scd
+cli.units += events
+test_events.may := arena

@@ -31,7 +31,7 @@ void show_node_state(struct buf *out, const json_t *node)
 	if (cli_bool(node, "drain") && strcmp(cli_str(node, "state"), "maintenance") != 0)
 		buf_str(out, ", draining");
 	if (*cli_str(node, "shutdown"))
-		buf_str(out, ", shutting down");
+		buf_str(out, strcmp(cli_str(node, "state"), "lost") ? ", shutting down" : ", was shut down");
 	if (cli_bool(node, "silent"))
 		buf_str(out, ", silent");
 	if (cli_bool(node, "fence_wanted"))
@@ -184,20 +184,34 @@ void show_linef(struct cli *cli, const char *name, const char *fmt, ...)
 	show_line(cli, name, text);
 }
 
+void show_event_text(struct buf *out, const json_t *event)
+{
+	buf_str(out, cli_str(event, "text"));
+	if (cli_int(event, "count") < 2)
+		return;
+	buf_printf(out, " [%" PRId64 " times since ", cli_int(event, "count"));
+	text_time(out, cli_int(event, "first_us"));
+	buf_char(out, ']');
+}
+
 void show_reasons(struct cli *cli, const json_t *reasons, int64_t now_us)
 {
-	static const char *const headers[] = { "INDEX", "WHEN", "WHAT", NULL };
+	static const char *const headers[] = { "EVENT", "WHEN", "WHAT", NULL };
 	struct text_table t = text_table(headers);
 	json_t *reason;
 	size_t i;
 
 	json_array_foreach(reasons, i, reason) {
-		_cleanup_(buf_free) struct buf when = { 0 };
+		_cleanup_(buf_free) struct buf when = { 0 }, what = { 0 };
 
 		text_ago(&when, now_us, cli_int(reason, "time_us"));
-		text_cellf(&t, "%" PRId64, cli_int(reason, "index"));
+		show_event_text(&what, reason);
+		if (cli_int(reason, "seq"))
+			text_cellf(&t, "%" PRId64, cli_int(reason, "seq"));
+		else
+			text_cell(&t, "");
 		text_cell(&t, buf_cstr(&when));
-		text_cell(&t, cli_str(reason, "text"));
+		text_cell(&t, buf_cstr(&what));
 	}
 	if (i)
 		text_table_print(&t, cli->io->out);

@@ -37,4 +37,7 @@ void show_index(struct cli *cli, const struct reply *r);
 /* Reasons, the newest last. */
 void show_reasons(struct cli *cli, const json_t *reasons, int64_t now_us);
 
+/* Appends the text of an event or a reason, and how often it has come. Not made safe for a terminal. */
+void show_event_text(struct buf *out, const json_t *event);
+
 #endif

@@ -256,15 +256,6 @@ bool api_is_arbiter(struct api *api)
 	return n && n->arbiter;
 }
 
-void api_reason_json(struct jsonw *j, const struct reason *r)
-{
-	jsonw_object(j);
-	jsonw_kv_u64(j, "index", r->index);
-	jsonw_kv_str(j, "text", r->text);
-	jsonw_kv_i64(j, "time_us", r->time_us);
-	jsonw_object_end(j);
-}
-
 void api_node_json(struct jsonw *j, const char *key, const struct model *m, uint32_t node)
 {
 	jsonw_kv_str(j, key, node ? model_node_name(m, node) : NULL);

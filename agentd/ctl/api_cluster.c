@@ -2,9 +2,11 @@
  * Methods about the cluster as a whole: status, init, join, what became of an order. */
 #include "api_priv.h"
 #include "check.h"
+#include "policy/device.h"
 
 #include <stdio.h>
 
+#define FULL_BYTES (256 << 20)	/* a pool with more free is not full, however large it is */
 #define BEGIN_MS 5000	/* so long corosync may take to come up */
 
 static void voters_json(struct api *api, struct jsonw *j)
@@ -134,6 +136,12 @@ static void fence_alarm(struct api *api, const struct engine_status *s, const st
 		jsonw_str(j, text);
 		return;
 	}
+	if (victim->state == NODE_LOST && !device_proves(victim) && model_memory_used(engine_model(api->engine), victim->id)) {
+		snprintf(text, sizeof(text), "%s is lost and no fence device proves it off, so its guests stay down: power it off, and say: domus node confirm-off %s",
+			 victim->name, victim->name);
+		jsonw_str(j, text);
+		return;
+	}
 	if (victim->device.trust == FENCE_SILENT || victim->device.trust == FENCE_UNFIT) {
 		snprintf(text, sizeof(text), "%s %s: %.200s", victim->name,
 			 victim->device.trust == FENCE_UNFIT ? "has a fence device that proves nothing" : "has a fence device that does not answer",
@@ -147,6 +155,21 @@ static void fence_alarm(struct api *api, const struct engine_status *s, const st
 	snprintf(text, sizeof(text), "%s cannot fence %s: %s", s->node_name, victim->name,
 		 err.text);
 	jsonw_str(j, text);
+}
+
+static void pool_alarms(const struct model *m, struct jsonw *j)
+{
+	char text[ERR_TEXT_MAX];
+	struct map_iter it = { 0 };
+	const struct pool *p;
+
+	while ((p = map_next(m->pools, &it))) {
+		if (!p->total || p->free > p->total / 100 || p->free > FULL_BYTES)
+			continue;
+		snprintf(text, sizeof(text), "pool %s is full (%llu MiB free): guests with sparse volumes stand still when they write: delete something, or enlarge it",
+			 p->name, (unsigned long long)p->free >> 20);
+		jsonw_str(j, text);
+	}
 }
 
 void api_alarms_json(struct api *api, struct jsonw *j)
@@ -168,6 +191,7 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 			silent_alarm(api, s.ledger.silent[i], j);
 	while ((n = map_next(engine_model(api->engine)->nodes, &it)))
 		fence_alarm(api, &s, n, j);
+	pool_alarms(engine_model(api->engine), j);
 	jsonw_array_end(j);
 }
 

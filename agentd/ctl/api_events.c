@@ -3,6 +3,7 @@
 #include "api_priv.h"
 
 #include "base/mem.h"
+#include "policy/events.h"
 
 #define EVENTS_USUAL  50 /* without `max` */
 #define WAIT_USUAL_MS 20000
@@ -12,9 +13,54 @@ static uint64_t last_event(const struct model *m)
 	return m->events.n ? m->events.v[m->events.n - 1].seq : 0;
 }
 
+static void count_json(const struct event *ev, struct jsonw *j)
+{
+	if (!ev || !ev->repeats)
+		return;
+	jsonw_kv_u64(j, "count", (uint64_t)ev->repeats + 1);
+	jsonw_kv_i64(j, "first_us", ev->first_us);
+}
+
+/* A later reason with the same words stands for @r. */
+static bool is_counted_later(const struct model *m, const struct guest *g, const struct reason *r)
+{
+	for (const struct reason *later = r + 1; later < g->reasons.v + g->reasons.n; later++) {
+		const struct event *ev =
+			strcmp(later->text, r->text) ? NULL : events_of_reason(m, g, later);
+
+		if (ev && ev->repeats && ev->first_us <= r->time_us)
+			return true;
+	}
+	return false;
+}
+
+void api_reasons_json(struct jsonw *j, const struct model *m, const struct guest *g)
+{
+	const struct reason *r;
+
+	jsonw_key(j, "reasons");
+	jsonw_array(j);
+	vec_each(r, &g->reasons) {
+		const struct event *ev = events_of_reason(m, g, r);
+
+		if (!ev && is_counted_later(m, g, r))
+			continue;
+		jsonw_object(j);
+		count_json(ev, j);
+		jsonw_kv_u64(j, "index", r->index);
+		if (ev)
+			jsonw_kv_u64(j, "seq", ev->seq);
+		jsonw_kv_str(j, "text", r->text);
+		jsonw_kv_i64(j, "time_us", r->time_us);
+		jsonw_object_end(j);
+	}
+	jsonw_array_end(j);
+}
+
 static void event_json(const struct event *ev, struct jsonw *j)
 {
 	jsonw_object(j);
+	count_json(ev, j);
 	jsonw_kv_u64(j, "index", ev->index);
 	jsonw_kv_u64(j, "seq", ev->seq);
 	jsonw_kv_str(j, "subject", ev->subject);
@@ -32,8 +78,7 @@ static void events_json(const struct model *m, uint64_t after, size_t max, struc
 	if (after == PARAMS_NOT_GIVEN)
 		i = n > max ? n - max : 0;
 	else
-		while (i < n && m->events.v[i].seq <= after)
-			i++;
+		i = events_after(m, after);
 	if (n - i > max)
 		n = i + max;
 	last = i < n ? m->events.v[n - 1].seq : last_event(m);
@@ -106,7 +151,6 @@ void api_why(void *ctx, struct call *call)
 {
 	struct api *api = ctx;
 	const struct guest *g = api_guest(api, call);
-	const struct reason *r;
 	struct jsonw *j;
 
 	if (!g)
@@ -117,11 +161,7 @@ void api_why(void *ctx, struct call *call)
 	jsonw_kv_str(j, "name", g->name);
 	api_node_json(j, "node", engine_model(api->engine), g->owner.node);
 	api_ready_json(j, g);
-	jsonw_key(j, "reasons");
-	jsonw_array(j);
-	vec_each(r, &g->reasons)
-		api_reason_json(j, r);
-	jsonw_array_end(j);
+	api_reasons_json(j, engine_model(api->engine), g);
 	jsonw_kv_str(j, "state", guest_state_text(g->state));
 	jsonw_object_end(j);
 	call_answer(call);

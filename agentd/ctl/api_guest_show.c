@@ -193,7 +193,6 @@ void api_guest_show(void *ctx, struct call *call)
 	struct api *api = ctx;
 	const struct model *m = engine_model(api->engine);
 	const struct guest *g = api_guest(api, call);
-	const struct reason *r;
 	struct jsonw *j;
 
 	if (!g)
@@ -211,11 +210,7 @@ void api_guest_show(void *ctx, struct call *call)
 	jsonw_key(j, "last_move");
 	last_move_json(m, &g->last_move, j);
 	jsonw_kv_u64(j, "operation", g->operation);
-	jsonw_key(j, "reasons");
-	jsonw_array(j);
-	vec_each(r, &g->reasons)
-		api_reason_json(j, r);
-	jsonw_array_end(j);
+	api_reasons_json(j, m, g);
 	jsonw_kv_u64(j, "revision", g->revision);
 	jsonw_key(j, "spec");
 	jsonw_raw(j, g->spec ? g->spec : "null");

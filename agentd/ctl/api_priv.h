@@ -56,7 +56,7 @@ struct command api_volume_command(struct api *api, const struct call *call, enum
 bool api_volume_size_ok(struct call *call);
 
 /* Of a reason with time and index, as an object. */
-void api_reason_json(struct jsonw *j, const struct reason *r);
+void api_reasons_json(struct jsonw *j, const struct model *m, const struct guest *g);	/* with the key "reasons" */
 /* A node's name, or null for 0. */
 void api_node_json(struct jsonw *j, const char *key, const struct model *m, uint32_t node);
 /* Whether a guest says that it is ready; null if it has no port for that. */

@@ -46,7 +46,7 @@ static void check_current(const struct check_facts *f, findings *ret)
 	static const struct advice advice = {
 		SEVERITY_ERROR,
 		"this node takes no orders, and what it knows of the cluster may be old",
-		"do what the sentence says; then check again"
+		"see 'domus status' here and on the other nodes; then check again"
 	};
 
 	if (f->status->why_not[0])
@@ -74,7 +74,7 @@ static void check_crypto(const struct check_facts *f, findings *ret)
 {
 	static const struct advice advice = {
 		SEVERITY_WARNING,
-		"whoever can send packets into its network can give orders to all agents, and read "
+		"any host that can send packets into its network can give orders to all agents, and read "
 		"what is in the ledger, passwords of fence devices among it",
 		"corosync-keygen on one node, the key to all; crypto_cipher: aes256 and "
 		"crypto_hash: sha256 in the section totem of corosync.conf on all; restart corosync"
@@ -119,7 +119,7 @@ static void check_token(const struct check_facts *f, findings *ret)
 		"token: 600 and token_coefficient: 100 in the section totem of corosync.conf"
 	};
 	static const struct advice is_long = {
-		SEVERITY_WARNING, "so long no node is taken for lost, and nothing is ordered after a loss",
+		SEVERITY_WARNING, "the loss of a node is noticed only after that time, and nothing is ordered meanwhile",
 		"token: 600 and token_coefficient: 100 in the section totem of corosync.conf"
 	};
 	static const struct advice is_short = {

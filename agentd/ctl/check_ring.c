@@ -23,7 +23,7 @@ static const struct advice no_provider = {
 	"then restart corosync"
 };
 static const struct advice open_ring = { SEVERITY_ERROR,
-					 "whoever can send packets into its network can give "
+					 "any host that can send packets into its network can give "
 					 "orders to all agents, and read what is in "
 					 "the ledger",
 					 "write \"secauth: on\" there, bring the key of "

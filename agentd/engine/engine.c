@@ -2,6 +2,7 @@
  * The engine: what comes up from the order, the disk and the driver goes through the ledger's step function; what is
  * committed is applied; then, once a turn of the loop, this node does what the model now orders of it. */
 #include "engine/engine_priv.h"
+#include "policy/events.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -121,15 +122,13 @@ static uint64_t last_event(const struct engine *e)
 	return m->events.n ? m->events.v[m->events.n - 1].seq : 0;
 }
 
-/* Events have no gaps in their numbers, so the new ones are the last so many. There are fewer after a state that was wrong. */
 static void log_events(struct engine *e)
 {
 	const struct model *m = state_model(e->state);
-	uint64_t last = last_event(e), fresh = last > e->logged_event ? last - e->logged_event : 0;
 
-	for (size_t i = fresh < m->events.n ? m->events.n - (size_t)fresh : 0; i < m->events.n; i++)
+	for (size_t i = events_after(m, e->logged_event); i < m->events.n; i++)
 		engine_log(e, 6, "%s: %s", m->events.v[i].subject, m->events.v[i].text);
-	e->logged_event = last;
+	e->logged_event = last_event(e);
 }
 
 /* ---- the ledger's effects ---- */

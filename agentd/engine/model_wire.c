@@ -12,15 +12,18 @@ void model_wire_out(const struct model *m, struct buf *out)
 		record_out(&model_record, m, out);
 }
 
-/* Their numbers have no gaps: the log of events relies on it. */
+/* Their numbers rise, up to the last that was given out: readers search by them. Level 4 leaves no gaps. */
 static bool events_are_fine(const struct model *m)
 {
-	if (m->next_event <= m->events.n)
-		return false;
-	for (size_t i = 0; i < m->events.n; i++)
-		if (m->events.v[i].seq != m->next_event - m->events.n + i)
+	uint64_t next = m->next_event;
+
+	for (size_t i = m->events.n; i-- > 0; next = m->events.v[i].seq) {
+		bool may_skip = m->level >= 5 && i + 1 < m->events.n;
+
+		if (m->events.v[i].seq >= next || (!may_skip && m->events.v[i].seq != next - 1))
 			return false;
-	return true;
+	}
+	return next > 0;
 }
 
 bool model_wire_in(struct model *m, enum model_layout layout, struct wire *w)

@@ -75,7 +75,7 @@ static void judge(const struct asking *a, const struct fence_finding *found,
 	} else if (ret->trust == FENCE_ANSWERS && found->off && n && is_in_ring(n)) {
 		ret->trust = FENCE_UNFIT;
 		ret->denies_ring = true;
-		STRCPY(ret->why, SAY("it says that ", n->name, " is off, but ", n->name,
+		STRCPY(ret->why, SAY("the device says that ", n->name, " is off, but ", n->name,
 				     " is in the ring: it switches another outlet"));
 	}
 }

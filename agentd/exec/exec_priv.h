@@ -44,6 +44,7 @@ struct job {
 	struct mono locked;		/* when it was last told that another process has a disk; 0: none had */
 	bool asked;			/* its one attempt was begun (a stop: the guest was asked; of the source's resume: the cancel) */
 	bool tried;			/* of the source's resume: the resume itself was begun */
+	bool powered_off;		/* of a stop: the guest has done it */
 	bool expired;			/* of a stop: its time is over */
 	/* of a stop: then it is, whether the guest could be asked or not; 0: it has not begun. Of a fence: not before that */
 	struct mono until;

@@ -214,7 +214,10 @@ static void on_state(struct exec *x, struct local *l, const char *why)
 {
 	enum domain_state state = local_state(x, l);
 	enum end_cause cause = cause_of(x, l);
+	struct job *stop = job_of(x, l->guest, OP_STOP);
 
+	if (stop && cause == END_POWEROFF)
+		stop->powered_off = true;
 	STRCPY(l->trouble, state == DOMAIN_IO_ERROR ? why : "");
 	/* Why a migration failed comes with the state that the guest has then. */
 	if (state != DOMAIN_SENDING && !l->why[0] && job_has(x, l->guest, OP_SEND))
@@ -243,6 +246,16 @@ static void on_failed(struct exec *x, struct local *l, const char *why)
 	job_step_guest(x, l->guest);
 }
 
+/* At once, not with the end of the process: by then the source has reported a broken stream. */
+static void report_objection(struct exec *x, const struct local *l, const char *why)
+{
+	struct command c = { .kind = CMD_REPORT_OBJECTION, .node = x->node };
+
+	exec_log(x, 4, "%s: cannot be received: %s", l->guest, why);
+	if (x->conf.model->level >= 5)
+		report(x, &c, l->guest, l->epoch, why);
+}
+
 void exec_domain_event(struct exec *x, struct domain *d, enum domain_event event, const char *why)
 {
 	struct local *l = local_of(x, d);
@@ -259,6 +272,7 @@ void exec_domain_event(struct exec *x, struct domain *d, enum domain_event event
 	case DOMAIN_EV_SENT: job_step_guest(x, l->guest); break;
 	case DOMAIN_EV_FAILED: on_failed(x, l, why); break;
 	case DOMAIN_EV_LINGERS: exec_log(x, 5, "%s: its process has ended, but does not count as gone yet: %s", l->guest, why); break;
+	case DOMAIN_EV_OBJECTS: report_objection(x, l, why); break;
 	case DOMAIN_EV_RESET: exec_log(x, 6, "%s rebooted", l->guest); break;
 	default: break;
 	}

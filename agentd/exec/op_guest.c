@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Start, stop, kill, pause and resume of a guest on this node. */
 #include "exec_priv.h"
+#include "policy/text.h"
 
 /*
  * Runs the vCPUs, if the gate lets us at this moment; else the next sync tries again. One that has sent all stands still,
@@ -64,6 +65,17 @@ static bool ask_to_stop(struct job *j, struct local *l)
 	return !job_begin(j, rc, &err);
 }
 
+static void report_stop(struct job *j)
+{
+	const struct guest *g = model_guest(j->x->conf.model, j->op.guest);
+	const char *how = j->powered_off ? "it powered itself off" : j->asked ? "" : "it was not asked to power off";
+
+	if (j->expired && !j->powered_off && g)
+		job_report(j, SAY("it did not power off within ", NUM(g->stop_timeout_s), " s, and was killed"));
+	else
+		job_report(j, how);
+}
+
 void step_stop(struct job *j)
 {
 	struct local *l = local_get(j->x, j->op.guest);
@@ -71,7 +83,7 @@ void step_stop(struct job *j)
 	if (!l) {
 		j->failure[0] = '\0';		/* gone, in whatever way: that is what was asked for */
 		if (job_free_volumes(j))
-			job_report(j, j->expired ? "it did not power off in its time, and was ended" : "");
+			report_stop(j);
 		return;
 	}
 	if (local_state(j->x, l) == DOMAIN_BEING_CREATED)	/* also one that is looked for after the agent's restart */

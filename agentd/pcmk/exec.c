@@ -78,16 +78,25 @@ static gboolean tell(void *arg)
 	return G_SOURCE_REMOVE;
 }
 
-/* An agent's last line says what was wrong. People see it: nothing that moves a cursor. */
+/* Without the time and level that the agents' library puts in front. NULL: the line tells no cause. */
+static const char *cause_in(char *line)
+{
+	const char *level = strstr(g_strstrip(line), "ERROR: ");
+
+	if (!*line || strstr(line, "Please use '-h' for usage"))
+		return NULL;
+	return level ? level + strlen("ERROR: ") : line;
+}
+
+/* The last line of an agent that tells a cause. People see it: nothing that moves a cursor. */
 static void last_line(const char *text, char *ret, size_t size)
 {
-	size_t len = text ? strlen(text) : 0, start;
+	_cleanup_(mem_freep) char *copy = mem_strdup(text ? text : "");
+	const char *cause = "";
 
-	while (len && g_ascii_isspace(text[len - 1]))
-		len--;
-	for (start = len; start && text[start - 1] != '\n'; start--)
-		;
-	snprintf(ret, size, "%.*s", (int)(len - start), text ? text + start : "");
+	for (char *rest = copy, *line; (line = strsep(&rest, "\n"));)
+		cause = cause_in(line) ?: cause;
+	snprintf(ret, size, "%s", cause);
 	for (char *p = ret; *p; p++)
 		if ((unsigned char)*p < ' ' || *p == 127)
 			*p = '?';

@@ -15,7 +15,9 @@ METHOD(CHECK, check, "check", READ,
        "{node, errors, warnings, notes, findings:[{severity, about, what, why, do}]}: what is set "
        "up unwisely on this node, and in the cluster as it sees it")
 METHOD(EVENTS, events, "events", READ,
-       "{events:[{seq, index, time_us, subject, text}], last}; the newest, or those after a number",
+       "{events:[{seq, index, time_us, subject, text, count?, first_us?}], last}; the newest, or "
+       "those after a number. An event with a count stands for that many since first_us, and the "
+       "earlier ones leave gaps in seq",
        MAY_NUMBER(after, 0, INT64_MAX), MAY_NUMBER(max, 1, PROTO_EVENTS_MAX))
 METHOD(EVENTS_WAIT, events_wait, "events.wait", READ,
        "as events; answers when there is a newer one, when the model is past `index`, when the "
@@ -23,7 +25,8 @@ METHOD(EVENTS_WAIT, events_wait, "events.wait", READ,
        NEEDS_NUMBER(after, 0, INT64_MAX), MAY_NUMBER(index, 0, INT64_MAX),
        MAY_NUMBER(timeout_ms, 1, PROTO_WAIT_MAX_MS))
 METHOD(WHY, why, "why", READ,
-       "{name, state, desired, node, ready, reasons:[{index, time_us, text}]}",
+       "{name, state, desired, node, ready, reasons:[{index, time_us, text, seq?, count?, "
+       "first_us?}]}",
        NEEDS_AS(NAME, "guest", name))
 METHOD(REQUEST, request_outcome, "request", READ,
        "what became of an order: {outcome:\"applied\", index}, {outcome:\"not-seen\"}, or the "

@@ -254,6 +254,8 @@ static int change_all(struct model *m, const volumes *all, const struct change *
 		(*v)->operation = all->v[0]->operation;
 		(*v)->revision = m->index;
 		(*v)->reason[0] = '\0';
+		if (m->level >= 5 && c->reason[0])
+			tell(m, *v, apply_wanted(c, SAY("begins ", op_kind_text(k->op), c->detail[0] ? " " : "", c->detail)).text);
 	}
 	return 0;
 }

@@ -25,6 +25,7 @@ static int check_set(const struct node *n, const struct command *c, struct err *
 int apply_node_fence_set(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct node *n = apply_find_node(m, c->node, ret_err);
+	const char *has = m->level >= 5 ? "has the fence device " : "is fenced by ";
 	const struct fence_conf_param *p;
 	int rc = n ? check_set(n, c, ret_err) : -ENOENT;
 
@@ -42,8 +43,10 @@ int apply_node_fence_set(struct model *m, const struct command *c, struct err *r
 		if (c->trust)
 			learn(m, n, c);
 	}
-	node_note(m, n,
-		  c->name[0] ? SAY("is fenced by ", c->name) : "has no fence device any more");
+	node_note(
+		m, n,
+		apply_signed(m, c, c->name[0] ? SAY(has, c->name) : "has no fence device any more")
+			.text);
 	return 0;
 }
 

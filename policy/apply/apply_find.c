@@ -30,6 +30,13 @@ struct line apply_wanted(const struct command *c, const char *what)
 	return line_join((const char *const[]){ what, c->reason[0] ? ", " : "", c->reason, NULL });
 }
 
+struct line apply_signed(const struct model *m, const struct command *c, const char *what)
+{
+	const char *by = m->level >= 5 ? c->reason : "";
+
+	return line_join((const char *const[]){ what, *what && *by ? ", " : "", by, NULL });
+}
+
 int apply_check_grant(const struct model *m, const struct guest *g, const struct command *c,
 		      struct err *ret_err)
 {

@@ -147,7 +147,7 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 		map_put(m->guests, g->name, g);
 	}
 	take_definition(g, c->guest);
-	guest_note(m, g, "defined");
+	guest_note(m, g, apply_signed(m, c, "defined").text);
 	return 0;
 }
 
@@ -160,7 +160,7 @@ int apply_guest_undefine(struct model *m, const struct command *c, struct err *r
 	if (g->state != GUEST_HELD && (g->state != GUEST_STOPPED || g->desired != DESIRED_STOPPED))
 		return err_set(ret_err, -EBUSY, "undefine %s: it is %s: stop it first", g->name,
 			       guest_state_text(g->state));
-	event_add(m, g->name, "undefined");
+	event_add(m, g->name, apply_signed(m, c, "undefined").text);
 	map_remove(m->guests, c->name);
 	return 0;
 }

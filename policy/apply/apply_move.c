@@ -46,6 +46,8 @@ static void count_failure(struct model *m, struct guest *g)
 
 static struct line what_failed(const struct model *m, const struct guest *g, const char *why)
 {
+	if (g->move.phase == MOVE_SENDING && g->move.failed[0])
+		why = g->move.failed;
 	return line_join((const char *const[]){ "migration of ", g->name, " to ",
 						target_name(m, g), " failed: ", why, NULL });
 }
@@ -304,5 +306,22 @@ int apply_report_broken(struct model *m, const struct command *c, struct err *re
 				     c); /* it broke while the hand-over was on its way */
 	else
 		return err_set(ret_err, -ESTALE, "guest %s: that migration is over", g->name);
+	return 0;
+}
+
+/* It ends nothing. It takes the place of the source's "broken pipe", or follows that if it comes too late. */
+int apply_report_objection(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = apply_find_guest(m, c->name, ret_err);
+	const char *target = model_node_name(m, c->node);
+
+	if (!g)
+		return -ENOENT;
+	if (!move_is(g, c->epoch)) {
+		guest_note(m, g, SAY("migration of ", g->name, " to ", target, " failed: QEMU there says: ", c->text));
+		return 0;
+	}
+	STRCPY(g->move.failed, SAY("QEMU there says: ", c->text));
+	g->revision = m->index;
 	return 0;
 }

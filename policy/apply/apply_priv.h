@@ -63,6 +63,9 @@ struct volume *apply_find_volume(const struct model *m, const char *pool, const 
 int apply_check_grant(const struct model *m, const struct guest *g, const struct command *c,
 		      struct err *ret_err);
 
+/* As apply_wanted, for events that name the person from level 5 on only. @what may be "". */
+struct line apply_signed(const struct model *m, const struct command *c, const char *what);
+
 /* apply_sites.c: @node has made or opened @v, so @v lies in the site that this node finds. */
 void volume_found_at(struct model *m, struct volume *v, uint32_t node);
 void guest_volumes_found(struct model *m, const struct guest *g);

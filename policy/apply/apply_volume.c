@@ -115,7 +115,7 @@ int apply_pool_define(struct model *m, const struct command *c, struct err *ret_
 	STRCPY(p->path, c->text);
 	p->revision = m->index;
 	map_put(m->pools, p->name, p);
-	event_add(m, p->name, SAY("pool defined: ", p->backend, " on ", p->path));
+	event_add(m, p->name, apply_signed(m, c, SAY("pool defined: ", p->backend, " on ", p->path)).text);
 	return 0;
 }
 
@@ -268,7 +268,7 @@ static int volume_new(struct model *m, const struct command *c, uint64_t size, s
 		volume_free(v);
 		return rc;
 	}
-	volume_add(m, v, VOLUME_CREATING, "");
+	volume_add(m, v, VOLUME_CREATING, apply_signed(m, c, "").text);
 	return 0;
 }
 
@@ -337,7 +337,7 @@ int apply_volume_adopt(struct model *m, const struct command *c, struct err *ret
 		return rc;
 	v = volume_of(m, c, c->size);
 	STRCPY(v->base, c->from);
-	volume_add(m, v, VOLUME_READY, "it was there already");
+	volume_add(m, v, VOLUME_READY, apply_signed(m, c, "it was there already").text);
 	return 0;
 }
 
@@ -414,7 +414,7 @@ int apply_volume_forget(struct model *m, const struct command *c, struct err *re
 	if (rc == 0 && (v->state != VOLUME_FAILED || v->operation))
 		rc = volume_check_idle(v, ret_err);
 	if (rc == 0)
-		volume_remove(m, v, " forgotten; what lies there is kept");
+		volume_remove(m, v, apply_signed(m, c, " forgotten; what lies there is kept").text);
 	return rc;
 }
 
@@ -427,7 +427,7 @@ static void order_delete(struct model *m, struct volume *v, const struct command
 	if (c->wipe)
 		v->task->wipe = c->wipe;
 	if (v->state != VOLUME_DELETING)
-		volume_set_state(m, v, VOLUME_DELETING, "");
+		volume_set_state(m, v, VOLUME_DELETING, apply_signed(m, c, "").text);
 }
 
 int apply_volume_delete(struct model *m, const struct command *c, struct err *ret_err)
@@ -440,7 +440,7 @@ int apply_volume_delete(struct model *m, const struct command *c, struct err *re
 	if (rc < 0)
 		return rc;
 	if (v->state == VOLUME_FAILED && v->foreign) {
-		volume_remove(m, v, " deleted; what lies there under its name is not its own, and is kept");
+		volume_remove(m, v, apply_signed(m, c, " deleted; what lies there under its name is not its own, and is kept").text);
 		return 0;
 	}
 	if (v->state == VOLUME_CREATING)

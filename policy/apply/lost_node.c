@@ -220,6 +220,17 @@ static void let_off_end(struct model *m, struct node *n)
 		n->device.unsettled_us = m->time_us + device_off_us(n);
 }
 
+/* A person asks `why` of the guest that is down, not of its node. */
+static void tell_guests(struct model *m, const struct node *n, const char *text)
+{
+	struct map_iter it = { 0 };
+	struct guest *g;
+
+	while ((g = map_next(m->guests, &it)))
+		if (g->state == GUEST_LOST && g->owner.node == n->id)
+			guest_note(m, g, SAY(n->name, " could not be fenced: power it off and say: domus node confirm-off ", n->name, " (", text, ")"));
+}
+
 static void fence_failed(struct model *m, struct node *n, const char *text, bool killed)
 {
 	int64_t wait = ha_fence_retry_us(++n->fence_attempts);
@@ -235,6 +246,8 @@ static void fence_failed(struct model *m, struct node *n, const char *text, bool
 	 */
 	n->fence_wanted = false;
 	node_note(m, n, SAY("fencing failed: ", text));
+	if (m->level >= 5 && n->fence_attempts == 1 && !node_online(n))
+		tell_guests(m, n, text);
 }
 
 /*

@@ -6,39 +6,6 @@
 
 #define FAILURES_MAX 32 /* of each node: more than a specification's restart_max */
 
-/*
- * A list of thousand is not moved up for each event: so many are stepped over first. What is in it
- * is the same at any time.
- */
-static void event_forget_oldest(struct model *m)
-{
-	if (m->events.skipped == MODEL_EVENTS_MAX) {
-		m->events.v -= m->events.skipped;
-		m->events.cap += m->events.skipped;
-		memmove(m->events.v, m->events.v + m->events.skipped,
-			m->events.n * sizeof(m->events.v[0]));
-		m->events.skipped = 0;
-	}
-	if (m->events.skipped == 0)
-		vec_reserve_((void **)&m->events.v, &m->events.cap, 2 * MODEL_EVENTS_MAX + 1,
-			     sizeof(m->events.v[0]));
-	m->events.v++;
-	m->events.n--;
-	m->events.cap--;
-	m->events.skipped++;
-}
-
-void event_add(struct model *m, const char *subject, const char *text)
-{
-	struct event e = { .seq = m->next_event++, .index = m->index, .time_us = m->time_us };
-
-	STRCPY(e.subject, subject);
-	STRCPY(e.text, SAY(text));
-	if (m->events.n == MODEL_EVENTS_MAX)
-		event_forget_oldest(m);
-	vec_push(&m->events, e);
-}
-
 void guest_note(struct model *m, struct guest *g, const char *text)
 {
 	struct reason r = { .index = m->index, .time_us = m->time_us };

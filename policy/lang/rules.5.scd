@@ -94,9 +94,9 @@ fact is a place of its own.
 	Never on these nodes.
 
 *stick* _GUESTS_ *weight* _N_
-	Rather where they are: so much better another node must be before they are moved for balance's sake.
+	Rather where they are: another node must be better by this weight before they are moved for balance's sake.
 
-# WHO IS SERVED FIRST, AND WHO WAITS
+# PRIORITY AND ORDER
 
 *priority* _GUESTS_ _N_
 	Guests with a higher number start first, and get the room when there is not enough for all. A node starts one guest for each of its
@@ -111,7 +111,7 @@ fact is a place of its own.
 # WHEN SOMETHING FAILS
 
 *restart* _GUESTS_ *at* *most* _N_ *in* _TIME_ *then* *relocate*|*hold*
-	A guest that ends by itself, or does not start, is started again on its node. After so many times there it is started on another
+	A guest that ends by itself, or does not start, is started again on its node. After _N_ times there it is started on another
 	one, or waits for a person.
 
 *failback* _GUESTS_ *after* _TIME_
@@ -168,7 +168,7 @@ fact is a place of its own.
 *domus policy check* finds what contradicts, or cannot be kept by the nodes and guests that there are now, and names both lines: guests
 that have to be apart but have fewer places or are to be together, guests that are forbidden everywhere, two priorities for one guest, an
 order that goes round in a circle, a drain that leaves less than is reserved. Such a policy is refused. It also warns of names and
-facts that nobody has.
+facts that no guest or node has.
 
 Guests and nodes come and go, so rules may come to disagree later. Of two rules of one kind that say different things of a guest or a node,
 the one that stands first holds. Weights are added up.

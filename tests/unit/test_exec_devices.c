@@ -187,7 +187,8 @@ static void test_says_off(void **state)
 	pass(f, 2 * 60 * US_PER_S);
 	assert_int_equal(f->asked, 2);
 	assert_int_equal(n->device.trust, FENCE_UNFIT);
-	assert_non_null(strstr(n->device.why, "it says that n2 is off, but n2 is in the ring"));
+	assert_non_null(
+		strstr(n->device.why, "the device says that n2 is off, but n2 is in the ring"));
 }
 
 static void test_older_cluster(void **state)

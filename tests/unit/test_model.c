@@ -164,16 +164,16 @@ static void test_bounds(void **state)
 	arena_define(a, "web1", 16);
 	for (int i = 0; i < MODEL_REASONS_MAX; i++)
 		arena_define(a, "web1", 16);
-	for (int i = 0; i < 4 * MODEL_EVENTS_MAX; i++) {
+	for (int i = 0; i < 4 * MODEL_EVENTS_LEVEL4; i++) {
 		event_add(a->m, "web1", "again");
 		assert_int_equal(a->m->events.v[a->m->events.n - 1].seq, a->m->next_event - 1);
 	}
-	assert_int_equal(a->m->events.n, MODEL_EVENTS_MAX);
+	assert_int_equal(a->m->events.n, MODEL_EVENTS_LEVEL4);
 	assert_int_equal(arena_guest(a, "web1")->reasons.n, MODEL_REASONS_MAX);
 	seq = a->m->events.v[0].seq;
 	for (size_t i = 0; i < a->m->events.n; i++)
 		assert_int_equal(a->m->events.v[i].seq, seq + i);
-	assert_int_equal(a->m->next_event, seq + MODEL_EVENTS_MAX);
+	assert_int_equal(a->m->next_event, seq + MODEL_EVENTS_LEVEL4);
 	arena_free(a);
 }
 

@@ -129,6 +129,10 @@ static void exit_statuses(void **state)
 	assert_int_equal(run(f, "fence_two", "status", US_PER_S * 10, &r), 2);
 	assert_int_equal(run(f, "fence_fails", "off", US_PER_S * 10, &r), 1);
 	assert_string_equal(r.why, "bad?[2J password");
+	write_agent(f, "fence_usage", "printf \"2026-01-01 10:00:00,001 ERROR: Ipmitool not found\\n\\n"
+				      "2026-01-01 10:00:00,002 ERROR: Please use '-h' for usage\\n\\n\" >&2; exit 1");
+	assert_int_equal(run(f, "fence_usage", "off", US_PER_S * 10, &r), 1);
+	assert_string_equal(r.why, "Ipmitool not found");
 }
 
 /* What an agent prints comes only to a caller that asks for it; another program can be run in an agent's place. */

@@ -426,6 +426,19 @@ static void test_adopt_sending_a_busy_one(void **state)
 	assert_int_equal(state_of(&f->a), DOMAIN_SENT);
 }
 
+/* The target builds another machine, and only its QEMU knows what is wrong. */
+static void test_target_objects(void **state)
+{
+	struct fixture *f = *state;
+
+	run_to_work(&f->a);
+	f->spec->memory_mib *= 2;
+	prepare_in(&f->b);
+	send_to(&f->a, f->b.driver.ops->incoming_address(f->b.driver.drv, f->b.domain), fast);
+	assert_non_null(strstr(wait_event(&f->b, DOMAIN_EV_OBJECTS)->why, "mismatch: pc.ram"));
+	assert_runs_at_source(f);
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -434,6 +447,7 @@ int main(void)
 		QEMU_TEST(test_to_an_older_agent),
 		QEMU_TEST(test_cancel_while_connecting),
 		QEMU_TEST(test_resume_source),
+		QEMU_TEST(test_target_objects),
 		QEMU_TEST(test_cancel),
 		QEMU_TEST(test_powers_off_late),
 		QEMU_TEST(test_target_dies),

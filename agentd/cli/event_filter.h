@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Which events a person has asked for: --since, --guest, --node. */
+#ifndef DOMUS_CLI_EVENT_FILTER_H
+#define DOMUS_CLI_EVENT_FILTER_H
+
+#include <jansson.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+struct event_filter {
+	int64_t since_us;         /* 0: ever */
+	const char *guest, *node; /* NULL: any */
+};
+
+/*
+ * Reads a time: "90s", "10min", "2h" or "1d" before @now_us; or local time as "2026-03-01",
+ * "2026-03-01 14:05[:30]", or "14:05[:30]" of the last 24 hours. False for anything else.
+ */
+bool event_filter_time(const char *text, int64_t now_us, int64_t *ret_us);
+
+/* Removes the events that were not asked for from the array. */
+void event_filter_apply(const struct event_filter *f, json_t *events);
+
+#endif
