@@ -3,8 +3,6 @@
  * for want of space. */
 #include "qemu_int.h"
 
-#include "base/net_disk.h"
-
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -112,13 +110,18 @@ void qemu_room_event(struct domain *d, const struct json_t *data)
 	qemu_event(d, DOMAIN_EV_FILLS, "an image has nearly filled its device");
 }
 
+/* Only the scheme counts: QEMU writes an IPv6 address without its brackets, as in nbd://::1:10809/web. */
+static bool is_on_server(const char *file)
+{
+	return !strncmp(file, "nbd://", 6) || !strncmp(file, "iscsi://", 8);
+}
+
 bool qemu_room_may_heal(const struct json_t *block)
 {
 	const char *status = qmp_str(block, "io-status");
-	struct net_disk server;
 
 	return !strcmp(status, "nospace") ||
-	       (!strcmp(status, "failed") && net_disk_in(qmp_str(json_object_get(block, "inserted"), "file"), &server));
+	       (!strcmp(status, "failed") && is_on_server(qmp_str(json_object_get(block, "inserted"), "file")));
 }
 
 /* Of a disk in a file, or a server's, only this is known: that it took no more. */

@@ -16,6 +16,8 @@ static void test_may_heal(void **state)
 		{ "nospace", "/srv/domus/web1", true },
 		{ "nospace", "nbd://10.0.0.7:10809/web", true },
 		{ "failed", "nbd://10.0.0.7:10809/web", true },
+		{ "failed", "nbd://fd00::7:10809/web", true },
+		{ "failed", "nbd://[fd00::7]:10809/web", true },
 		{ "failed", "/srv/domus/web1", false },
 		{ "failed", "/dev/domus/fast/web1", false },
 		{ "ok", "nbd://10.0.0.7:10809/web", false },
