@@ -155,7 +155,8 @@ kept in _RUN_/accel for this boot. Guests that are started before it is known wa
 ## Machine
 
 The machine type is fixed with its version (*pc-q35-7.2*), and the CPU model is *Nehalem* unless the guest's specification names
-another, so that every node can take every guest. All nodes must have a QEMU that knows both.
+another, so that every node can take every guest. All nodes must have a QEMU that knows both. A guest of more than 978 GiB gets as many address bits as its
+memory needs, unless its *cpu* is *host* or names *phys-bits* itself.
 
 Devices stand in a fixed order, which gives them their PCI addresses; the port for a guest agent is the last one, so that it moves no other.
 

@@ -13,7 +13,8 @@
 #include <string.h>
 
 /* Offered by every 64-bit host of the last 15 years, and by TCG without a warning. */
-#define DEFAULT_CPU "Nehalem"
+#define DEFAULT_CPU  "Nehalem"
+#define DEFAULT_BITS 40
 
 #define NBD_WAIT_S 60 /* QEMU tries after 1, 3, 7, 15, 31 and 47 s */
 #define INITIATOR  "iqn.2008-11.org.linux-kvm" /* as QEMU calls itself, and its tools */
@@ -124,6 +125,34 @@ static void put_no_sleep(const struct qemu_argv_args *a, struct qemu_argv *argv)
 		}
 }
 
+/*
+ * QEMU's processors have 40 address bits. Memory shares them with 34 GiB for devices, and on AMD
+ * hosts with a hole at 1012 GiB: memory that would reach the hole begins at 1 TiB instead. The
+ * number depends on the guest alone, so that both ends of a migration find the same.
+ */
+static unsigned address_bits(uint64_t memory_mib)
+{
+	uint64_t end_gib = (memory_mib + 1023) / 1024 + 34;
+	unsigned bits = DEFAULT_BITS;
+
+	while (end_gib > 1012 && (1024 + end_gib) << 30 > UINT64_C(1) << bits)
+		bits++;
+	return bits;
+}
+
+/* The model "host" has the host's bits. */
+static void put_cpu(const struct guest_spec *spec, struct qemu_argv *argv)
+{
+	const char *model = spec->cpu ? spec->cpu : DEFAULT_CPU;
+	unsigned bits = address_bits(spec->memory_mib);
+	struct buf b = { 0 };
+
+	buf_str(&b, model);
+	if (bits > DEFAULT_BITS && strncmp(model, "host", 4) != 0 && !strstr(model, "phys-bits"))
+		buf_printf(&b, ",phys-bits=%u", bits);
+	add_buf(argv, "-cpu", &b);
+}
+
 static void put_machine(const struct qemu_argv_args *a, struct qemu_argv *argv)
 {
 	const struct guest_spec *spec = a->spec;
@@ -134,7 +163,7 @@ static void put_machine(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	add_buf(argv, "-machine", &b);
 	put_no_sleep(a, argv);
 	add2(argv, "-accel", accel_option(a->accel));
-	add2(argv, "-cpu", spec->cpu ? spec->cpu : DEFAULT_CPU);
+	put_cpu(spec, argv);
 	buf_u64(&b, spec->vcpus);
 	add_buf(argv, "-smp", &b);
 	add(argv, "-m");

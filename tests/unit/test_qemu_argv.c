@@ -226,10 +226,43 @@ static void test_is_for(void **state)
 	buf_free(&b);
 }
 
+/* A guest gets more address bits only if its memory needs them and its definition leaves them open. */
+static void test_address_bits(void **state)
+{
+	static const struct {
+		unsigned gib;
+		const char *cpu, *line;
+	} rows[] = {
+		{ 978, NULL, "-cpu Nehalem\n" },
+		{ 979, NULL, "-cpu Nehalem,phys-bits=41\n" },
+		{ 1000, NULL, "-cpu Nehalem,phys-bits=42\n" },
+		{ 16384, "EPYC", "-cpu EPYC,phys-bits=45\n" },
+		{ 1000, "host", "-cpu host\n" },
+		{ 1000, "EPYC,phys-bits=48", "-cpu EPYC,phys-bits=48\n" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_(spec_freep) struct guest_spec *spec = parse("{\"name\":\"a\",\"memory_mib\":16}");
+		_cleanup_(buf_free) struct buf b = { 0 };
+		struct qemu_argv_args args = args_for(spec);
+		struct qemu_argv argv;
+
+		spec->memory_mib = rows[i].gib * 1024;
+		spec->cpu = rows[i].cpu ? mem_strdup(rows[i].cpu) : NULL;
+		qemu_argv_build(&args, &argv);
+		print_argv(&argv, &b);
+		qemu_argv_free(&argv);
+		if (!strstr(buf_cstr(&b), rows[i].line))
+			fail_msg("%u GiB: %s", rows[i].gib, buf_cstr(&b));
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_kernel), cmocka_unit_test(test_disks),
+		cmocka_unit_test(test_kernel),
+		cmocka_unit_test(test_address_bits), cmocka_unit_test(test_disks),
 		cmocka_unit_test(test_port), cmocka_unit_test(test_net), cmocka_unit_test(test_secrets), cmocka_unit_test(test_least),  cmocka_unit_test(test_set_accel),
 		cmocka_unit_test(test_is_for), cmocka_unit_test(test_shared),
 	};
