@@ -2,6 +2,8 @@
  * The guest specification from JSON: one table of keys, the first fault named. */
 #include "spec.h"
 
+#include "base/saved.h"
+
 #include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -184,6 +186,16 @@ static const struct key *find_key(const struct key *keys, size_t n, const char *
 	return NULL;
 }
 
+/* A key or a value that is refused may look right. @text NULL: the value is no text. */
+static bool blame_sign(const char *key, const char *text, struct err *ret_err)
+{
+	const struct saved_sign *sign = text ? saved_sign_in(text, strlen(text)) : NULL;
+
+	if (sign)
+		err_set(ret_err, -EINVAL, "\"%.40s\" holds %s: type it anew", key, sign->name);
+	return sign != NULL;
+}
+
 /* Fills @base from @object by the table; unknown keys are listed with what there is instead. */
 static int read_object(const struct key *keys, size_t n, json_t *object, void *base,
 		       struct err *ret_err)
@@ -198,9 +210,13 @@ static int read_object(const struct key *keys, size_t n, json_t *object, void *b
 		const struct key *key = find_key(keys, n, name);
 		int r;
 
+		if (!key && blame_sign(name, name, ret_err))
+			return -EINVAL;
 		if (!key)
 			return err_set(ret_err, -EINVAL, "unknown key \"%.40s\"", name);
 		r = key->read(key, value, (char *)base + key->offset, ret_err);
+		if (r < 0 && blame_sign(name, json_string_value(value), ret_err))
+			return -EINVAL;
 		if (r < 0)
 			return r;
 	}
@@ -397,6 +413,7 @@ int spec_parse(const char *text, size_t len, struct guest_spec **ret_spec, struc
 {
 	_cleanup_(spec_freep) struct guest_spec *spec = spec_new();
 	struct err err = { 0 };
+	const struct saved_sign *sign;
 	json_error_t je;
 	json_t *root;
 	int r;
@@ -405,6 +422,10 @@ int spec_parse(const char *text, size_t len, struct guest_spec **ret_spec, struc
 		return err_set(ret_err, -E2BIG, "guest specification: longer than %d bytes",
 			       SPEC_JSON_MAX);
 	root = json_loadb(text, len, JSON_REJECT_DUPLICATES, &je);
+	sign = root ? NULL : saved_sign_at(text, len, (size_t)je.position);
+	if (sign)
+		return err_set(ret_err, -EINVAL, "guest specification: line %d, column %d: %s: %s",
+			       je.line, je.column, sign->name, sign->remedy);
 	if (!root)
 		return err_set(ret_err, -EINVAL, "guest specification: line %d, column %d: %s",
 			       je.line, je.column, je.text);

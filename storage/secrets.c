@@ -3,6 +3,7 @@
 #include "secrets.h"
 
 #include "base/mem.h"
+#include "base/saved.h"
 
 #include <fcntl.h>
 #include <limits.h>
@@ -17,13 +18,14 @@ static const struct file {
 	const char *name, *with;
 	bool secret;
 	bool whole; /* QEMU takes all that is in it for the password, the end of a line too */
+	bool bare;  /* its reader, QEMU or curl, takes a byte order mark for a part of the first word */
 } files[] = {
 	{ .auth = NET_CHAP, .name = "user" },
-	{ .auth = NET_CHAP, .name = "password", .secret = true, .whole = true },
+	{ .auth = NET_CHAP, .name = "password", .secret = true, .whole = true, .bare = true },
 	{ .auth = NET_X509, .name = "ca-cert.pem" },
 	{ .auth = NET_X509, .name = "client-cert.pem", .with = "client-key.pem" },
 	{ .auth = NET_X509, .name = "client-key.pem", .with = "client-cert.pem", .secret = true },
-	{ .auth = NET_PSK, .name = "keys.psk", .secret = true },
+	{ .auth = NET_PSK, .name = "keys.psk", .secret = true, .bare = true },
 };
 
 /* What cannot be looked at counts as there: nobody may be spared a secret by mistake. */
@@ -46,7 +48,8 @@ static bool others_may(const struct stat *st, mode_t what)
 static const char *fault_of(int fd, const struct file *f)
 {
 	struct stat st;
-	char last;
+	char head[4], last;
+	ssize_t n;
 
 	if (fstat(fd, &st) < 0 || !S_ISREG(st.st_mode))
 		return "is no plain file";
@@ -56,7 +59,12 @@ static const char *fault_of(int fd, const struct file *f)
 		return "can be changed by others than root";
 	if (!st.st_size)
 		return "is empty";
-	if (f->whole && (pread(fd, &last, 1, st.st_size - 1) != 1 || last == '\n'))
+	n = pread(fd, head, sizeof(head), 0);
+	if (n > 0 && saved_is_wide(head, (size_t)n))
+		return "is saved as UTF-16 or UTF-32: save it as UTF-8, without a byte order mark";
+	if (n > 0 && f->bare && saved_mark_length(head, (size_t)n))
+		return "begins with a byte order mark, which would belong to the secret: save it without one";
+	if (f->whole && (pread(fd, &last, 1, st.st_size - 1) != 1 || last == '\n' || last == '\r'))
 		return "ends with a newline, which would belong to the password: write it with printf %s";
 	return NULL;
 }
@@ -80,15 +88,18 @@ static int check_file(const char *whose, const char *folder, const struct file *
 /* The first line of the file `user`. */
 static void read_user(const char *folder, char *ret, int size)
 {
-	char path[PATH_MAX];
+	char path[PATH_MAX], line[256];
 	FILE *file;
 
 	snprintf(path, sizeof(path), "%s/user", folder);
 	file = fopen(path, "re");
 	if (!file)
 		return;
-	if (fgets(ret, size, file))
-		ret[strcspn(ret, "\n")] = '\0';
+	if (fgets(line, sizeof(line), file)) {
+		const char *name = line + saved_mark_length(line, strlen(line));
+
+		snprintf(ret, (size_t)size, "%.*s", (int)strcspn(name, "\r\n"), name);
+	}
 	fclose(file);
 }
 
@@ -124,7 +135,7 @@ int secrets_find(const char *dir, const char *pool, struct net_disk *disk, struc
 
 int secrets_web(const char *dir, char *ret, size_t size, struct err *ret_err)
 {
-	static const struct file netrc = { .name = "netrc", .secret = true };
+	static const struct file netrc = { .name = "netrc", .secret = true, .bare = true };
 
 	*ret = '\0';
 	if (!dir || !is_there(dir, netrc.name))

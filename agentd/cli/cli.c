@@ -3,6 +3,7 @@
 #include "cli.h"
 
 #include "base/mem.h"
+#include "base/saved.h"
 #include "text.h"
 
 #include <stdarg.h>
@@ -171,6 +172,7 @@ int cli_read_file(struct cli *cli, const char *path, size_t max, struct buf *out
 	bool from_in = strcmp(path, "-") == 0;
 	FILE *f = from_in ? cli->io->in : fopen(path, "re");
 	char chunk[65536], verb[64];
+	struct err err;
 	bool failed;
 	size_t n;
 
@@ -184,6 +186,8 @@ int cli_read_file(struct cli *cli, const char *path, size_t max, struct buf *out
 		fclose(f);
 	if (failed || out->len > max)
 		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", verb, path, failed ? "cannot be read" : "too long");
+	if (saved_clean(out, &err) < 0)
+		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", verb, path, err.text);
 	return 0;
 }
 

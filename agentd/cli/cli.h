@@ -147,7 +147,7 @@ void cli_watch_current(struct cli *cli, const struct reply *r);
 /* Reads a line; false at the end of the input. The line's end is cut off. */
 bool cli_read_line(struct cli *cli, char *ret, size_t size);
 
-/* All of a file of at most @max bytes, "-": the standard input. 0, or the exit code after it was told what is wrong. */
+/* The text of a file of at most @max bytes, after saved_clean; "-": the standard input. 0, or the exit code after it was told what is wrong. */
 int cli_read_file(struct cli *cli, const char *path, size_t max, struct buf *out);
 
 /* A short pause before asking again: who follows a busy cluster stays below the agent's rate. */

@@ -5,23 +5,24 @@
 #include "base/mem.h"
 #include "text.h"
 
-#include <errno.h>
 #include <string.h>
 
-#define SECRET_MAX 1024
+#define SECRET_MAX      1024
+#define SECRET_FILE_MAX (1024 * 1024)
 
 /* The first line of a file: a secret that must not stand in a command line. */
 static int read_secret(struct cli *cli, const char *path, char ret[static SECRET_MAX])
 {
-	FILE *f = fopen(path, "re");
-	bool ok = f && fgets(ret, SECRET_MAX, f);
+	_cleanup_(buf_free) struct buf text = { 0 };
+	int rc = cli_read_file(cli, path, SECRET_FILE_MAX, &text);
+	size_t len = strcspn(buf_cstr(&text), "\n");
 
-	if (f)
-		fclose(f);
-	if (!ok)
-		return cli_error(cli, EXIT_USAGE, "fence set: %s: cannot read a line of it: %s",
-				 path, f ? "it is empty" : strerror(errno));
-	ret[strcspn(ret, "\r\n")] = '\0';
+	if (rc)
+		return rc;
+	if (!text.len || (!len && text.len > 1) || len >= SECRET_MAX)
+		return cli_error(cli, EXIT_USAGE, "fence set: %s: its first line is %s: write the value alone into that line", path,
+				 len ? "too long" : "empty");
+	snprintf(ret, SECRET_MAX, "%.*s", (int)len, text.data);
 	return 0;
 }
 
@@ -41,7 +42,7 @@ static int take_param(struct cli *cli, const char *arg, json_t *params)
 	else if ((size_t)snprintf(value, sizeof(value), "%s", eq + 1) >= sizeof(value))
 		ret = cli_error(cli, EXIT_USAGE, "fence set: %s: the value is too long", key);
 	if (ret == 0 && json_object_set_new(params, key, json_string(value)) < 0)
-		ret = cli_error(cli, EXIT_USAGE, "fence set: %s: not UTF-8", key);
+		ret = cli_error(cli, EXIT_USAGE, "fence set: %s: not UTF-8: save its file as UTF-8", key);
 	return ret;
 }
 

@@ -6,6 +6,7 @@
 #include "show.h"
 
 #include "base/mem.h"
+#include "base/saved.h"
 #include "text.h"
 
 #include <errno.h>
@@ -197,8 +198,8 @@ static int define(struct cli *cli, char *ret_name, size_t size)
 		return ret;
 	spec = json_stringn(buf_cstr(&text), text.len);
 	if (!spec)
-		return cli_error(cli, EXIT_USAGE, "guest %s: %s: not text (UTF-8)", cli->verb->name,
-				 cli->args[0]);
+		return cli_error(cli, EXIT_USAGE, "guest %s: %s: line %zu is not UTF-8: save the file as UTF-8", cli->verb->name,
+				 cli->args[0], saved_bad_line(buf_cstr(&text)));
 	ret = cli_call(cli, METHOD_GUEST_DEFINE, json_pack("{s:o}", "spec", spec), &r);
 	snprintf(ret_name, size, "%s", cli_str(r.result, "name"));
 	if (ret == 0 && strcmp(cli->verb->name, "define") == 0 && !cli_json(cli, &r))

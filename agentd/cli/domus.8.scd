@@ -21,6 +21,9 @@ Root may use it, and the members of the group *domus*. Such a member can stop, m
 guest, and can make an agent end: give the group to people whom you trust with that. What would let them read or run anything on the nodes is root's alone:
 images, new pools, adopted volumes, fence devices, guests with a *kernel* of the host, and the ledger's export.
 
+Text files are UTF-8, with or without a byte order mark, with the line ends of any system. UTF-16 is refused. An error names a
+no-break space, a long dash or a curly quote that stands in place of the plain sign.
+
 Options may stand anywhere after the noun.
 
 *--json*
@@ -331,8 +334,8 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	All about one, its snapshots too.
 
 *volume create* [_POOL_/]_NAME_ _SIZE_ [*--format* raw|qcow2] [*--sparse*] [*--shared*] [*--no-wait*]
-	The pool is *default* unless one is given. Sizes are bytes, or 512M, 10G, 2T (powers of 1024), and a
-	multiple of 4096. All space is taken at once, unless it is *--sparse*. A qcow2 keeps its snapshots itself, in no time, and
+	The pool is *default* unless one is given. Sizes are bytes, or 512M, 10g, 10GB, 1.5T (all are powers of 1024), and a
+	multiple of 4096, to which a fraction is rounded up. All space is taken at once, unless it is *--sparse*. A qcow2 keeps its snapshots itself, in no time, and
 	is a little slower than raw, the default.
 
 	With *--shared* several guests may have it at the same time, on one node or on several. They must run a cluster file system on it (GFS2, OCFS2):

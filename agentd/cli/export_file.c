@@ -3,6 +3,7 @@
 #include "export_file.h"
 
 #include "base/mem.h"
+#include "base/saved.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -305,10 +306,14 @@ static json_t *parse_head(const struct buf *text)
 int export_read(const char *path, struct export_content *ret, struct err *ret_err)
 {
 	struct buf text = { 0 };
+	struct err err;
 	int r;
 
 	*ret = (struct export_content){ 0 };
 	r = slurp(path, &text, ret_err);
+	/* We write no mark and no carriage return, so the sums hold again without them. */
+	if (r == 0 && saved_clean(&text, &err) < 0)
+		r = err_set(ret_err, -EBADMSG, "%s: %s", path, err.text);
 	if (r == 0) {
 		ret->root = parse_head(&text);
 		r = take(path, &text, ret, ret_err);

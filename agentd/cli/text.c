@@ -2,6 +2,7 @@
  * Text for people. */
 #include "text.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
@@ -124,28 +125,46 @@ void text_time(struct buf *out, int64_t us)
 		buf_str(out, text);
 }
 
-int text_parse_bytes(const char *s, uint64_t *ret)
+/* The power of two that @unit stands for, or -1. */
+static int unit_shift(const char *unit)
 {
 	static const char letters[] = "KMGTP";
-	const char *letter;
-	unsigned int shift = 0;
+	const char *letter = strchr(letters, toupper((unsigned char)*unit));
+
+	if (!*unit || !strcasecmp(unit, "B"))
+		return 0;
+	if (!letter || (unit[1] && strcasecmp(unit + 1, "B") && strcasecmp(unit + 1, "iB")))
+		return -1;
+	return 10 * (int)(letter - letters + 1);
+}
+
+/* The bytes of the @n digits behind a point, rounded up to blocks of 4096. */
+static uint64_t fraction_bytes(const char *digits, size_t n, int shift)
+{
+	uint64_t bytes = 0;
+
+	while (n--)
+		bytes = (bytes + ((uint64_t)(digits[n] - '0') << shift) + 9) / 10;
+	return (bytes + 4095) / 4096 * 4096;
+}
+
+int text_parse_bytes(const char *s, uint64_t *ret)
+{
+	size_t decimals;
 	char *rest;
 	uint64_t n;
+	int shift;
 
 	if (*s < '0' || *s > '9')
 		return -EINVAL;
 	errno = 0;
 	n = strtoull(s, &rest, 10);
-	if (errno)
+	decimals = *rest == '.' ? strspn(rest + 1, "0123456789") : 0;
+	shift = unit_shift(decimals ? rest + 1 + decimals : rest);
+	if (errno || shift < (decimals ? 20 : 0) || n > UINT64_MAX >> shift ||
+	    __builtin_add_overflow(n << shift, fraction_bytes(rest + 1, decimals, shift), &n))
 		return -EINVAL;
-	letter = *rest ? strchr(letters, *rest) : NULL;
-	if (letter) {
-		shift = 10 * (unsigned int)(letter - letters + 1);
-		rest += strcmp(rest + 1, "iB") == 0 ? 3 : 1;
-	}
-	if (*rest || n > UINT64_MAX >> shift)
-		return -EINVAL;
-	*ret = n << shift;
+	*ret = n;
 	return 0;
 }
 

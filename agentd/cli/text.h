@@ -24,7 +24,7 @@ void text_bytes(struct buf *out, uint64_t bytes);
 /* "2026-11-24 03:06:46", local time. */
 void text_time(struct buf *out, int64_t us);
 
-/* "10G", "512M", "4096": bytes with a unit of 1024's powers. 0, or -EINVAL. */
+/* "4096", "512m", "10GB", "1.5GiB": units are powers of 1024; a fraction is rounded up to 4096 bytes. 0, or -EINVAL. */
 int text_parse_bytes(const char *s, uint64_t *ret);
 
 /* A table. Cells are made safe; a NULL or empty one shows "-". */

@@ -3,6 +3,8 @@
  * before it is filled, so a model that is given up takes everything with it. */
 #include "outline.h"
 
+#include "base/saved.h"
+
 #include "keys.h"
 #include "policy/apply.h"
 #include "policy/lang/lang.h"
@@ -506,6 +508,7 @@ int outline_in(const char *text, size_t len, struct model **ret, struct err *ret
 {
 	struct err err = { 0 };
 	struct reading r = { .err = &err };
+	const struct saved_sign *sign;
 	json_error_t je;
 	json_t *root;
 	int rc;
@@ -514,6 +517,13 @@ int outline_in(const char *text, size_t len, struct model **ret, struct err *ret
 		return err_set(ret_err, -EINVAL, "outline: longer than %d bytes",
 			       OUTLINE_BYTES_MAX);
 	root = json_loadb(text, len, JSON_REJECT_DUPLICATES, &je);
+	sign = root ? NULL : saved_sign_at(text, len, (size_t)je.position);
+	if (sign)
+		return err_set(ret_err, -EINVAL, "outline: line %d, column %d: %s: %s", je.line,
+			       je.column, sign->name, sign->remedy);
+	if (!root && json_error_code(&je) == json_error_invalid_utf8)
+		return err_set(ret_err, -EINVAL,
+			       "outline: line %d is not UTF-8: save the file as UTF-8", je.line);
 	if (!root)
 		return err_set(ret_err, -EINVAL, "outline: line %d, column %d: %s", je.line,
 			       je.column, je.text);

@@ -3,14 +3,33 @@
 #include "policy/lang/parse.h"
 #include "policy/text.h"
 
+#include "base/saved.h"
 #include "base/utf8.h"
+
+/*
+ * A sign that only looks like ASCII, in the word at which the scanner stands. The grammar may fail
+ * before the scanner reaches the sign, as at the hours before a long dash.
+ */
+static const struct saved_sign *sign_ahead(const struct parse *p, struct spot spot)
+{
+	const char *word = p->match.at;
+	size_t len;
+
+	if (!word || spot.line != p->begin.line)
+		return NULL;
+	len = strcspn(word, " \t\n#\"");
+	len += strspn(word + len, " \t");
+	return saved_sign_in(word, len + (word[len] ? utf8_length(word + len) : 0));
+}
 
 void parse_error(struct parse *p, struct spot spot, const char *text, const char *hint)
 {
+	const struct saved_sign *sign = sign_ahead(p, spot);
+
 	if (spot.line && spot.line == p->failed)
 		return;
 	p->failed = spot.line;
-	problem_add(p->problems, SEVERITY_ERROR, spot, 0, text, hint);
+	problem_add(p->problems, SEVERITY_ERROR, spot, 0, sign ? SAY("this line holds ", sign->name) : text, sign ? sign->remedy : hint);
 }
 
 /*
@@ -31,7 +50,7 @@ static bool is_text(struct parse *p)
 	}
 	if (c == p->text.at + p->text.len)
 		return true;
-	parse_error(p, spot, "this is no text: a control character, or not UTF-8", NULL);
+	parse_error(p, spot, "this is no text: a control character, or not UTF-8", "save the file as plain text in UTF-8");
 	return false;
 }
 

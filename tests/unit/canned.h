@@ -142,4 +142,15 @@ static inline int canned_run(const struct canned_run *run, const char *line, str
 	return code;
 }
 
+/* Fails unless "domus @line" ends with @code, and prints or asks @part. */
+static inline void canned_expect(const struct canned_answer *answers, const char *line,
+				 const char *typed, int code, const char *part)
+{
+	_cleanup_(buf_free) struct buf all = { 0 };
+	const struct canned_run run = { .answers = answers, .typed = typed };
+
+	if (canned_run(&run, line, &all) != code || !strstr(strchr(buf_cstr(&all), '\n'), part))
+		fail_msg("expected exit %d and \"%s\":\n%s", code, part, buf_cstr(&all));
+}
+
 #endif

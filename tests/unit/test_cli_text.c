@@ -90,8 +90,8 @@ static void test_bytes(void **state)
 static void test_parse_bytes(void **state)
 {
 	static const char *const bad[] = {
-		"",   "G",   "-1", "10X", "10GG", "1.5G", "99999999999999999999", "17179869184G",
-		" 1", "10 G"
+		"",   "G",   "-1", "10X", "10GG", "1,5G", "99999999999999999999", "17179869184G",
+		" 1", "10 G", "1.5", "1.G", "16383.99999999999999P"
 	};
 	uint64_t n;
 
@@ -102,6 +102,14 @@ static void test_parse_bytes(void **state)
 	assert_int_equal(n, UINT64_C(512) << 20);
 	assert_int_equal(text_parse_bytes("10GiB", &n), 0);
 	assert_int_equal(n, UINT64_C(10) << 30);
+	assert_int_equal(text_parse_bytes("10g", &n), 0);
+	assert_int_equal(n, UINT64_C(10) << 30);
+	assert_int_equal(text_parse_bytes("10GB", &n), 0);
+	assert_int_equal(n, UINT64_C(10) << 30);
+	assert_int_equal(text_parse_bytes("1.5G", &n), 0);
+	assert_int_equal(n, 1536 << 20);
+	assert_int_equal(text_parse_bytes("0.1M", &n), 0);
+	assert_int_equal(n, 26 * 4096);
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++)
 		if (text_parse_bytes(bad[i], &n) != -EINVAL)
 			fail_msg("\"%s\" was taken", bad[i]);

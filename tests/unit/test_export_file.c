@@ -248,11 +248,38 @@ static void test_bad_places(void **state)
 	assert_non_null(strstr(err.text, "no plain file"));
 }
 
+/* An export that went through Windows is read; as UTF-16 it is refused by that name. */
+static void test_saved_on_windows(void **state)
+{
+	struct fixture *f = *state;
+	_cleanup_(mem_freep) char *text = NULL;
+	struct export_content c;
+	char saved[8192] = "\ufeff";
+	size_t len, n = 3;
+	struct err err;
+
+	write_file(f);
+	text = slurp(f->path, &len);
+	for (size_t i = 0; i < len; i++) {
+		if (text[i] == '\n')
+			saved[n++] = '\r';
+		saved[n++] = text[i];
+	}
+	put(f->path, saved, n);
+	assert_int_equal(export_read(f->path, &c, &err), 0);
+	assert_string_equal(c.snapshot, SNAPSHOT);
+	export_content_free(&c);
+	put(f->path, "{\0\n\0", 4);
+	assert_int_equal(export_read(f->path, &c, &err), -EBADMSG);
+	assert_non_null(strstr(err.text, "UTF-16"));
+}
+
 int main(void)
 {
 #define WITH(test) cmocka_unit_test_setup_teardown(test, setup, teardown)
 	const struct CMUnitTest tests[] = {
 		WITH(test_written),
+		WITH(test_saved_on_windows),
 		WITH(test_read_back),
 		WITH(test_any_head),
 		WITH(test_changed),

@@ -81,6 +81,10 @@ static void test_files(void **state)
 	static const char iscsi[] = "a/iqn.b", nbd[] = "a";
 	const struct row rows[] = {
 		{ iscsi, FILES("*user=bob\n", "password=x"), 0, NET_CHAP, NULL },
+		{ iscsi, FILES("user=\ufeffbob\r\n", "password=x"), 0, NET_CHAP, NULL },
+		{ iscsi, FILES("user=bob", "password=\ufeffx"), -EACCES, NET_NO_AUTH, "/p/password begins with a byte order mark" },
+		{ iscsi, FILES("user=bob", "password=\xff\xfex"), -EACCES, NET_NO_AUTH, "/p/password is saved as UTF-16" },
+		{ iscsi, FILES("user=bob", "password=x\r"), -EACCES, NET_NO_AUTH, "/p/password ends with a newline" },
 		{ iscsi, FILES("user=bob"), -EACCES, NET_NO_AUTH, "/p/password: No such file" },
 		{ iscsi, FILES("password=x"), -EACCES, NET_NO_AUTH, "/p/user: No such file" },
 		{ iscsi, FILES("user=bob", "*password=x"), -EACCES, NET_NO_AUTH, "/p/password can be read by others" },

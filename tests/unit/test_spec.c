@@ -285,10 +285,32 @@ static void test_steps(void **state)
 	}
 }
 
+/* A sign that only looks like ASCII is named: between values, in a key and in a value. */
+static void test_signs(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "{\n\u00a0\"name\":\"a\"}", "line 2, column 1: a no-break space" },
+		{ "{\u201cname\u201d:1}", "a curly quote" },
+		{ "{\"name\u200b\":\"a\"}", "holds a zero-width space" },
+		{ "{\"name\":\"web\u20131\"}", "\"name\" holds a long dash" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct guest_spec *spec;
+		struct err err;
+
+		assert_int_equal(spec_parse(rows[i][0], strlen(rows[i][0]), &spec, &err), -EINVAL);
+		if (!strstr(err.text, rows[i][1]))
+			fail_msg("%s", err.text);
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_defaults),
+		cmocka_unit_test(test_signs),
 		cmocka_unit_test(test_round_trip),
 		cmocka_unit_test(test_defaults_round_trip),
 		cmocka_unit_test(test_complete),
