@@ -5,6 +5,6 @@ hypervisor.may := base
 hypervisor.pkg := jansson
 hypervisor.adapters := qmp_conn.c qemu.c qemu_create.c qemu_disk.c qemu_copy.c qemu_watch.c \
 	qemu_adopt.c qemu_incoming.c qemu_migrate.c qemu_taps.c qemu_room.c qemu_console.c qemu_port.c qemu_left.c \
-	stream_in.c stream_out.c qemu_flush.c qemu_wake.c
+	stream_in.c stream_out.c qemu_flush.c qemu_wake.c qemu_words.c
 hypervisor.units := spec qmp accel qemu_argv qemu_record tcp_left qemu_proc qemu_room qemu_tap qemu qemu_copy qemu_move qemu_sleep stream hyp_sim
 MANUALS += hypervisor/hypervisor.7.scd
