@@ -3,6 +3,7 @@
 #include "host.h"
 
 #include "base/mem.h"
+#include "base/program.h"
 
 #include <fcntl.h>
 #include <linux/magic.h>
@@ -36,6 +37,9 @@ void host_look(const char *state_dir, bool tcg_chosen, struct host_facts *ret)
 
 	*ret = (struct host_facts){ .known = true, .clock = clock_state(), .kvm = can_open("/dev/kvm"), .tcg_chosen = tcg_chosen };
 	STRCPY(ret->state_dir, state_dir);
+	for (int i = 0; i < PROGRAM_MAX; i++)
+		if (access(programs[i].path, X_OK) < 0)
+			ret->lacks |= 1u << i;
 	if (statfs(state_dir, &fs) == 0)
 		ret->state_on_tmpfs = fs.f_type == TMPFS_MAGIC || fs.f_type == RAMFS_MAGIC;
 }

@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/jsonw.h"
 #include "base/mem.h"
+#include "base/program.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -96,6 +97,9 @@ void tool_file_of(const char *path, struct tool_file *ret)
 const char *tool_file_cause(const char *line)
 {
 	const char *name = strstr(line, "'json:{"), *end = name ? strstr(name, "}': ") : NULL;
+	const char *missing = program_missing_in(line);
 
+	if (missing)
+		return missing;
 	return end ? end + strlen("}': ") : line;
 }

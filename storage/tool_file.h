@@ -21,7 +21,7 @@ void tool_file_of_disk(const struct net_disk *d, struct tool_file *ret);
  * stood there.
  */
 void tool_file_sized(const char *path, const char *format, uint64_t size, struct tool_file *ret);
-/* What a tool says is wrong, without such a name, which is long and of no use to a person. */
+/* What a tool says is wrong, without such a name, which is long and of no use to a person. For a missing tool: its package. */
 const char *tool_file_cause(const char *line);
 
 #endif

@@ -4,6 +4,7 @@
 #include "buf.h"
 #include "loop.h"
 #include "mem.h"
+#include "program.h"
 #include "vec.h"
 
 #include <fcntl.h>
@@ -297,6 +298,8 @@ static int runner_spawn(void *ctx, const struct child_spec *spec, child_done_fn 
 			       spec->argv[0]);
 	if (access(spec->argv[0], X_OK) < 0) {
 		code = -errno;
+		if (code == -ENOENT && program_missing_at(spec->argv[0]))
+			return err_set(ret_err, code, "%s", program_missing_at(spec->argv[0]));
 		return err_set(ret_err, code, "cannot run %s: %s", spec->argv[0], strerror(-code));
 	}
 	c = mem_new(struct child);

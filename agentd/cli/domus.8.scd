@@ -78,7 +78,7 @@ Options may stand anywhere after the noun.
 
 *check*
 	What is set up unwisely: a ring without encryption, with one link, or with several of which one is used at a time, options of votequorum under which quorate does not mean a majority,
-	timings of the ring, names of nodes that rules cannot use, too few voters, agents of different versions, nodes without a fence device, agents or pools that this node lacks, a ledger in memory
+	timings of the ring, names of nodes that rules cannot use, too few voters, agents of different versions, nodes without a fence device, programs (with their packages), fence agents or pools that this node lacks, a ledger in memory
 	only, a clock that is not synchronised, no KVM. Each finding has a weight (*error*, *warning*, *note*), why it matters, and what to do. A node can only
 	tell of itself and of what it sees: say it on each. It works without corosync and without a majority, as far as that goes. The exit status is 0
 	when there is nothing but notes, 1 with warnings, 2 with errors (besides 7, 8 and usage as always).

@@ -339,6 +339,7 @@ static void (*const checks[])(const struct check_facts *, findings *) = {
 	check_current, check_corosync, check_crypto, check_links,  check_ring,
 	check_token,   check_consensus, check_voters, check_joined, check_fence,
 	check_versions, check_memory, check_pools,	check_shared, check_host,
+	check_programs,
 };
 
 void check_all(const struct check_facts *f, findings *ret)

@@ -15,6 +15,9 @@ struct advice {
 void finding_add(findings *ret, const struct advice *a, const char *about, const char *fmt, ...)
 	__attribute__((format(printf, 4, 5)));
 
+/* check_programs.c */
+void check_programs(const struct check_facts *f, findings *ret);
+
 /* check_ring.c */
 void check_ring(const struct check_facts *f, findings *ret);
 

@@ -39,6 +39,7 @@ struct host_facts {
 	enum host_clock clock;
 	bool kvm;			/* /dev/kvm can be opened */
 	bool tcg_chosen;		/* by --accel */
+	unsigned lacks;			/* a bit for each enum program that is not installed */
 };
 
 /* The surroundings: real ones in domus-agentd, simulated ones in tests. All outlive the engine. */

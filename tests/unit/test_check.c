@@ -3,6 +3,7 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
+#include "base/program.h"
 #include "ctl/check.h"
 
 #include <stdio.h>
@@ -356,11 +357,31 @@ static void test_pool_and_host(void **state)
 	assert_int_equal(f->found.n, 0);
 }
 
+/* A missing program is named with its package, unless this node has no use for it. */
+static void test_programs(void **state)
+{
+	struct fixture *f = *state;
+
+	f->facts.host.lacks = 1u << PROGRAM_BWRAP | 1u << PROGRAM_LVM | 1u << PROGRAM_FENCE;
+	finds(f, SEVERITY_WARNING, "this node", "bwrap is missing");
+	assert_non_null(strstr(f->found.v[0].remedy, "bubblewrap"));
+	f->facts.host.lacks = 1u << PROGRAM_QEMU_IMG | 1u << PROGRAM_FENCE;
+	finds(f, SEVERITY_ERROR, "this node", "qemu-img is missing");
+	model_node(f->model, 1)->arbiter = true;
+	check(f);
+	assert_int_equal(f->found.n, 0);
+	for (uint32_t id = 1; id <= 3; id++)
+		model_node(f->model, id)->fence_agent[0] = '\0';
+	check(f);
+	assert_non_null(strstr(f->found.v[f->found.n - 1].remedy, "fence-agents"));
+}
+
 int main(void)
 {
 #define WITH(test) cmocka_unit_test_setup_teardown(test, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		WITH(test_all_is_well), WITH(test_severities), WITH(test_ring),	  WITH(test_options),
+		WITH(test_all_is_well),
+		WITH(test_programs), WITH(test_severities), WITH(test_ring),	  WITH(test_options),
 		WITH(test_timings),	WITH(test_without_corosync), WITH(test_voters), WITH(test_fencing),
 		WITH(test_versions),	WITH(test_pool_and_host), WITH(test_names), WITH(test_memory), WITH(test_beginning), WITH(test_two_node_left_over),
 	};

@@ -47,6 +47,9 @@ static void test_longest(void **state)
 static void test_cause(void **state)
 {
 	(void)state;
+	assert_string_equal(tool_file_cause("domus-image: 3: bwrap: not found\n"), "bwrap is missing: install the package bubblewrap");
+	assert_string_equal(tool_file_cause("setpriv: failed to execute /usr/bin/qemu-img: No such file or directory\n"),
+			    "qemu-img is missing: install the package qemu-utils");
 	assert_string_equal(tool_file_cause("a warning\nqemu-img: Could not open 'json:{\"a\":\"b\"}': No\nway"), "No\nway");
 	assert_string_equal(tool_file_cause("qemu-img: Could not open '/a': No"), "qemu-img: Could not open '/a': No");
 }
