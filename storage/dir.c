@@ -79,7 +79,6 @@ static const struct {
 	const char *text;
 } exit_rows[] = {
 	{ EXIT_EXISTS, -EEXIST, "there is a file of that name already" },
-	{ EXIT_ABSENT, -ENOENT, "there is no such file" },
 	{ EXIT_ODD, -EINVAL, "it is not a plain file; look at it and remove it by hand" },
 	{ EXIT_NO_POOL, -ENODEV,
 	  "the folder is not there: create it, or mount what belongs there" },
@@ -133,6 +132,17 @@ static void last_line(const char *text, char ret[static 160])
 	snprintf(ret, 160, "%.*s", (int)(len - start), text + start);
 }
 
+/* Names the file that the script has looked for: of a copy that is its source. */
+static int tell_absent(const struct job *j, struct err *ret)
+{
+	const struct storage_work *w = &j->work;
+	bool copy = w->op == STORAGE_CREATE;
+	const char *format = copy ? w->from.format : w->stored;
+
+	return err_set(ret, -ENOENT, "%s %s/%s.%s: there is no such file: put it back, or mount what belongs there", copy ? "copy" : op_rows[w->op].what,
+		       j->dir->path, copy ? w->from.volume : w->volume, *format ? format : "raw or .qcow2");
+}
+
 /* Fills @ret from how the child ended; 0 when it did what it should. */
 static int judge(const struct job *j, const struct child_end *end, struct err *ret)
 {
@@ -149,6 +159,10 @@ static int judge(const struct job *j, const struct child_end *end, struct err *r
 			       " s; is the folder's disk there?",
 			       what, j->dir->path, slash, volume,
 			       op_rows[j->work.op].deadline_us / US_PER_S);
+	if (end->status == EXIT_ABSENT)
+		return tell_absent(j, ret);
+	if (end->status == EXIT_EXISTS && j->work.op == STORAGE_EXPORT)
+		return err_set(ret, -EEXIST, "export to %s: there is a file of that name already: choose another name", j->work.file);
 	for (size_t i = 0; i < ARRAY_SIZE(exit_rows); i++)
 		if (exit_rows[i].status == end->status)
 			return err_set(ret, exit_rows[i].code, "%s %s%s%s: %s", what, j->dir->path,

@@ -242,7 +242,7 @@ static void judge(const struct net_job *j, const struct child_end *end, struct e
 	if (end->timed_out)
 		err_set(ret, -ETIMEDOUT, "%s %s: no answer in time", what, j->uri);
 	else if (end->status == 40)
-		err_set(ret, -EEXIST, "%s %s: there is a file of that name already", what, j->uri);
+		err_set(ret, -EEXIST, "export to %s: there is a file of that name already: choose another name", j->work.file);
 	else if (end->status != 0)
 		err_set(ret, strstr(said, "No space left") ? -ENOSPC : -EIO, "%s %s: %.400s", what, j->uri, last_line(said));
 }

@@ -137,6 +137,8 @@ defaults {
 }
 ```
 
+lvm reserves names that begin with _snapshot_ or _pvmove_, and names that hold one of its own endings, such as \_tmeta. Domus refuses them.
+
 *Raw* volumes have all their space from the start. _Create_ overwrites it with zeros, so that no guest sees what another one has deleted. Disks that can do
 that by themselves are quick; others take as long as writing. *Sparse* volumes are qcow2 images on a logical volume that starts with an eighth of the size
 (64 MiB to 1 GiB) and grows by as much whenever its guest has filled half of the last piece. Thin copies are such images too; what they are copies of is mapped

@@ -7,6 +7,7 @@
 #include "base/url.h"
 #include "text.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -247,6 +248,8 @@ static int run_import(struct cli *cli)
 		ret = volume_name_in(cli, cli->args[1], &v);
 	if (ret)
 		return ret;
+	if (!url_is(cli->args[0]) && access(path, F_OK) < 0 && errno == ENOENT)
+		return cli_error(cli, reply_exit_code(REPLY_FAILED), "image import: %s: this node has no such file: correct the name, or copy the file here", path);
 	params = volume_params(&v);
 	json_object_set_new(params, "path", json_string(url_is(cli->args[0]) ? cli->args[0] : path));
 	volume_add_format(cli, params);

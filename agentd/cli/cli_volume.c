@@ -266,7 +266,10 @@ static void show_pools(struct cli *cli, const json_t *list)
 		text_cell(&t, cli_str(pool, "backend"));
 		text_cell(&t, cli_str(pool, "path"));
 		cell_bytes(&t, cli_int(pool, "total"));
-		cell_bytes(&t, cli_int(pool, "total") ? cli_int(pool, "free") : 0);
+		if (cli_int(pool, "total") && !cli_int(pool, "free"))
+			text_cell(&t, "0");
+		else
+			cell_bytes(&t, cli_int(pool, "total") ? cli_int(pool, "free") : 0);
 		cell_bytes(&t, cli_int(pool, "promised"));
 		cell_sites(&t, json_object_get(pool, "sites"));
 	}

@@ -381,7 +381,8 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 *image import* _FILE_|_URL_ [_POOL_/]_NAME_ [*--format* raw|qcow2] [*--sha256* _SUM_]
 	A new volume from a file on the node that is asked: raw, qcow2, vmdk, vhd, vhdx, vdi; an archive with a disk in it (ova); any of
 	them packed with gzip, xz or zstd. For root only, since the agent reads the file. One that needs other files, is encrypted, damaged or
-	cut off is refused. What it holds, not its size, must fit into the pool. From a web server (http, https) that node fetches it; an address
+	cut off is refused. So is a web page, and a file that has neither the format that its name promises nor a partition table. After a failed import
+	the next new volume may take the name. What it holds, not its size, must fit into the pool. From a web server (http, https) that node fetches it; an address
 	with a name and a password in it is refused, since it would stand in logs: write them into /etc/domus/netrc on that node (*domus-agentd*(8)). A token in the
 	address does stand in logs, and in the ledger: give one that ends soon. Give *--sha256* with what comes without TLS.
 
@@ -391,7 +392,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 
 *image export* [_POOL_/]_NAME_ _FILE_ [*--format* _FORMAT_]
 	The other way, while the guest is stopped. The file's name says what it becomes: .qcow2, .vmdk, .vhd, .vhdx, .vdi, else raw, with
-	.gz, .xz or .zst packed. It must not exist, and is there only when it is whole.
+	.gz, .xz or .zst packed; capitals count alike. Without *--format*, an ending that promises something else (.ova, .zip, .tar) is refused. The file must not exist, and is there only when it is whole.
 
 While any of this is done to a volume its guest is not started or migrated: *why* says what it waits for. If the node that does it is lost another
 one begins it again, but for what hangs on a file of that node, and for snapshots, whose moment is over.

@@ -20,7 +20,8 @@ void api_volume_rename(void *ctx, struct call *call)
 	struct command c = api_volume_command(ctx, call, CMD_VOLUME_RENAME);
 
 	STRCPY(c.detail, call->params.to);
-	api_order(ctx, call, &c);
+	if (api_volume_name_ok(ctx, call, c.pool, c.detail))
+		api_order(ctx, call, &c);
 }
 
 void api_volume_clone(void *ctx, struct call *call)
@@ -32,7 +33,8 @@ void api_volume_clone(void *ctx, struct call *call)
 		STRCPY(c.text, call->params.from_pool);
 	STRCPY(c.at, call->params.snapshot);
 	c.ok = call->params.thin;
-	api_order(ctx, call, &c);
+	if (api_volume_name_ok(ctx, call, c.pool, c.name))
+		api_order(ctx, call, &c);
 }
 
 void api_volume_cancel(void *ctx, struct call *call)
@@ -103,7 +105,8 @@ static void order_image(struct api *api, struct call *call, enum command_kind ki
 	STRCPY(c.text, call->params.path);
 	STRCPY(c.detail, call->params.sha256);
 	c.sparse = kind == CMD_IMAGE_IMPORT;
-	api_order(api, call, &c);
+	if (kind != CMD_IMAGE_IMPORT || api_volume_name_ok(api, call, c.pool, c.name))
+		api_order(api, call, &c);
 }
 
 void api_image_import(void *ctx, struct call *call)

@@ -54,6 +54,8 @@ bool api_is_arbiter(struct api *api);
 struct command api_volume_command(struct api *api, const struct call *call, enum command_kind kind);
 /* Whether @size is one that a guest's disk can have; else the call is answered. */
 bool api_volume_size_ok(struct call *call);
+/* Whether a new volume of @pool can have this name; else the call is answered. */
+bool api_volume_name_ok(struct api *api, struct call *call, const char *pool, const char *name);
 
 /* Of a reason with time and index, as an object. */
 void api_reasons_json(struct jsonw *j, const struct model *m, const struct guest *g);	/* with the key "reasons" */

@@ -237,6 +237,34 @@ bool api_volume_size_ok(struct call *call)
 	return false;
 }
 
+/* What lvm 2.03 keeps for itself: a word with an underscore anywhere in a name, the others at its start. NULL: @name is free. */
+static const char *reserved_by_lvm(const char *name)
+{
+	static const char *const words[] = {
+		"snapshot", "pvmove", "_cdata", "_cmeta", "_corig", "_cpool", "_cvol", "_imeta", "_iorig", "_mimage",
+		"_mlog", "_pmspare", "_rimage", "_rmeta", "_tdata", "_tmeta", "_vdata", "_vorigin", "_wcorig",
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
+		const char *at = strstr(name, words[i]);
+
+		if (at && (at == name || *at == '_'))
+			return words[i];
+	}
+	return NULL;
+}
+
+bool api_volume_name_ok(struct api *api, struct call *call, const char *pool, const char *name)
+{
+	const struct pool *p = model_pool(engine_model(api->engine), pool);
+	const char *word = p && !strncmp(p->backend, "lvm", 3) ? reserved_by_lvm(name) : NULL;
+
+	if (word)
+		call_fail(call, REPLY_REFUSED, "volume %s/%s: lvm reserves names that %s \"%s\": choose another name", pool, name,
+			  *word == '_' ? "hold" : "begin with", word);
+	return !word;
+}
+
 /* What is raw can only have holes where it is a file. */
 static const char *format_for_sparse(const struct api *api, const struct command *c)
 {
@@ -251,7 +279,7 @@ void api_volume_create(void *ctx, struct call *call)
 
 	if (c.sparse && !c.format[0])
 		STRCPY(c.format, format_for_sparse(ctx, &c));
-	if (api_volume_size_ok(call))
+	if (api_volume_size_ok(call) && api_volume_name_ok(ctx, call, c.pool, c.name))
 		api_order(ctx, call, &c);
 }
 

@@ -5,5 +5,5 @@ ctl.dir := agentd/ctl
 ctl.may := base policy hypervisor engine proto outline cluster storage fence
 ctl.pkg := libqb jansson glib-2.0
 ctl.adapters := ctl.c ipc.c qb_loop.c
-ctl.units := dispatch check api_ledger api_agree ipc
+ctl.units := dispatch check api_ledger api_agree api_refuse ipc
 test_ipc.may := client

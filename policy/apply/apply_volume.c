@@ -209,9 +209,17 @@ int pool_check_ours(const struct model *m, const char *pool, struct err *ret_err
 		       pool, p->path);
 }
 
+/* The volume that keeps a new one from this name. A failed import never had a size or any data: the new volume replaces its record. */
+static struct volume *name_holder(const struct model *m, const struct command *c)
+{
+	struct volume *v = model_volume(m, c->pool, c->name);
+
+	return v && m->level >= 5 && v->state == VOLUME_FAILED && !v->size && !v->operation ? NULL : v;
+}
+
 static int check_new(const struct model *m, const struct command *c, struct err *ret_err)
 {
-	const struct volume *v = model_volume(m, c->pool, c->name);
+	const struct volume *v = name_holder(m, c);
 
 	if (v && v->state == VOLUME_FAILED && m->level >= 5)	/* the replicas compare refusals too */
 		return err_set(ret_err, -EEXIST, "volume %s/%s failed before: delete it first, then try again", c->pool, c->name);
@@ -274,7 +282,7 @@ static int volume_new(struct model *m, const struct command *c, uint64_t size, s
 
 int apply_volume_create(struct model *m, const struct command *c, struct err *ret_err)
 {
-	struct volume *v = model_volume(m, c->pool, c->name);
+	struct volume *v = name_holder(m, c);
 	int rc;
 
 	if (v)

@@ -203,12 +203,15 @@ static void head_read(struct image *i, const struct child_end *end)
 	bool unpacked = !strcmp(i->path, i->scratch);
 	const char *text = strchr(end->out, '\n') ? strchr(end->out, '\n') + 1 : end->out;
 	size_t len = end->out_len - (size_t)(text - end->out);
+	struct err err;
 
 	i->kind = image_probe(text, len);
 	if (image_is_cut(i->kind, text, len, strtoull(end->out, NULL, 10)))
 		fail(i, -EINVAL, "its end is missing");
 	else if (i->kind == IMAGE_KIND_INVALID)
 		fail(i, -EINVAL, "it only names other files: give the one with the data, or an archive of all");
+	else if (i->kind == IMAGE_RAW && image_check_raw(i->source, text, len, &err) < 0)
+		fail(i, err.code, err.text);
 	else if (packers[i->kind] && unpacked)
 		fail(i, -EINVAL, "it is packed more than once");
 	else if (i->sha256[0] && !unpacked)

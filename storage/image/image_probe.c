@@ -3,6 +3,8 @@
 #include "image_probe.h"
 
 #include "base/mem.h"
+#include "base/saved.h"
+#include "base/url.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -88,6 +90,53 @@ static bool ends_with(const char *line, size_t len, const char *end)
 	size_t n = strlen(end);
 
 	return len > n && !strncasecmp(line + len - n, end, n);
+}
+
+#define PAGE   "it is a web page or XML, no disk: look into it, and fetch the image itself"
+#define UNPACK ", which Domus does not read: unpack it first"
+
+static const struct {
+	const char *start, *text;
+} others[] = {
+	{ "<!doctype", PAGE }, { "<html", PAGE }, { "<head", PAGE }, { "<?xml", PAGE }, { "<!--", PAGE },
+	{ "version https://git-lfs", "it is a pointer of Git LFS, no disk: fetch the image with git lfs pull" },
+	{ "PK\3\4", "it is a zip archive" UNPACK },
+	{ "7z\xbc\xaf", "it is a 7z archive" UNPACK },
+	{ "Rar!\x1a", "it is a rar archive" UNPACK },
+	{ "BZh", "it is packed with bzip2" UNPACK },
+	{ "\x04\x22\x4d\x18", "it is packed with lz4" UNPACK },
+};
+
+/* The ending of @name, if it promises a format with a header; or NULL. VMware's NAME-flat.vmdk is raw. */
+static const char *promised_by(const char *name)
+{
+	static const char *const packed[] = { ".gz", ".xz", ".zst" };
+	size_t len = strcspn(name, url_is(name) ? "?#" : "");
+
+	for (size_t i = 0; i < ARRAY_SIZE(packed); i++)
+		if (ends_with(name, len, packed[i]))
+			len -= strlen(packed[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(members); i++)
+		if (members[i].kind != IMAGE_RAW && ends_with(name, len, members[i].suffix))
+			return ends_with(name, len, "-flat.vmdk") ? NULL : members[i].suffix;
+	return ends_with(name, len, ".ova") ? ".ova" : NULL;
+}
+
+int image_check_raw(const char *name, const char *text, size_t len, struct err *ret_err)
+{
+	size_t at = saved_mark_length(text, len);
+	const char *ending = promised_by(name);
+
+	if (len >= 512 && !memcmp(text + 510, "\x55\xaa", 2)) /* a boot sector, or a partition table */
+		return 0;
+	while (at < len && memchr(" \t\r\n", text[at], 4))
+		at++;
+	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
+		if (len - at >= strlen(others[i].start) && !strncasecmp(text + at, others[i].start, strlen(others[i].start)))
+			return err_set(ret_err, -EINVAL, "%s", others[i].text);
+	if (ending)
+		return err_set(ret_err, -EINVAL, "its content is no %s: fetch it anew, or name it .raw if it is a raw disk", ending);
+	return 0;
 }
 
 /* "block 2: -rw-r--r-- 64/64   68608 2020-01-01 00:00 disk1.vmdk": that is where its header is. */

@@ -38,6 +38,12 @@ enum image_kind image_probe(const void *text, size_t len);
  */
 bool image_is_cut(enum image_kind kind, const void *text, size_t len, uint64_t size);
 
+/*
+ * For a file of no known kind, with the path or address @name. -EINVAL and a sentence if it is hardly a raw disk: it is a web page or an archive, or
+ * its name promises another format.
+ */
+int image_check_raw(const char *name, const char *text, size_t len, struct err *ret_err);
+
 /* The disk in the listing of an archive ("tar -tvR"). -ENOENT: there is none; -EINVAL: there are several. */
 int image_member_in(const char *listing, uint64_t *ret_offset, uint64_t *ret_size, enum image_kind *ret_kind, struct err *ret_err);
 

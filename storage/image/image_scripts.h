@@ -41,10 +41,14 @@
 	"t=$file.domus-part.$salt\n" \
 	"umask 077\n" \
 	"trap 'rm -f -- \"$t\" \"$t.packed\"' EXIT\n" \
-	"case $file in *.gz) pack=gzip ;; *.xz) pack='xz -T0' ;; *.zst) pack='zstd -q' ;; *) pack= ;; esac\n" \
-	"[ -n \"$pack\" ] && name=${file%.*} || name=$file\n" \
+	"name=$(printf %s \"${file##*/}\" | tr A-Z a-z)\n" \
+	"case $name in *.gz) pack=gzip ;; *.xz) pack='xz -T0' ;; *.zst) pack='zstd -q' ;; *) pack= ;; esac\n" \
+	"[ -z \"$pack\" ] || name=${name%.*}\n" \
 	"[ -n \"$format\" ] || case $name in\n" \
 	"*.qcow2) format=qcow2 ;; *.vmdk) format=vmdk ;; *.vdi) format=vdi ;; *.vhdx) format=vhdx ;; *.vhd) format=vpc ;;\n" \
+	"*.ova | *.ovf | *.xva | *.vma | *.box | *.zip | *.7z | *.rar | *.tar | *.tgz | *.txz | *.bz2 | *.lz4 | *.lzo | *.lzma | \\\n" \
+	"*.gz | *.xz | *.zst | *.gzip | *.zstd | *.qcow | *.qcow3 | *.qed | *.vpc)\n" \
+	"	echo \"Domus writes no .${name##*.}: end the name in .qcow2, .vmdk, .vhd, .vhdx, .vdi or .raw\" >&2; exit 1 ;;\n" \
 	"*) format=raw ;;\n" \
 	"esac\n" \
 	": >\"$t\" && write_out \"$t\" qemu-img convert -p ${object:+--object \"$object\"} -f \"$e\" -O \"$format\" -- \"$f\" \"$t\" || exit 1\n" \

@@ -25,6 +25,7 @@ static const struct {
 	{ "insufficient free space", -ENOSPC }, { "Insufficient free space", -ENOSPC },
 	{ "No space left on device", -ENOSPC }, { "already exists", -EEXIST },
 	{ "Volume group \"", -ENODEV },         { "is reserved", -EINVAL },
+	{ "are reserved", -EINVAL },
 };
 
 static struct lvm_job *job_new(struct lvm *l, enum storage_op op, const char *volume, void *arg)
@@ -348,7 +349,7 @@ void lvm_went(struct lvm_job *j, const struct err *err)
 	judged(j, copy.code ? copy.code : s->ended ? s->ended(j, NULL, &copy) : 0, &copy);
 }
 
-/* lvm warns first and says last what was wrong, unless it says that this ends the whole group's turn. */
+/* lvm warns first and says last what was wrong, unless it says that this ends the whole group's turn, or points to its help. */
 static void complaint(const char *text, char ret[static 160])
 {
 	ret[0] = '\0';
@@ -356,7 +357,7 @@ static void complaint(const char *text, char ret[static 160])
 		size_t len = strcspn(text, "\n"), blanks = strspn(text, " ");
 
 		if (len > blanks && strncmp(text + blanks, "WARNING", 7) &&
-		    strncmp(text + blanks, "Cannot process", 14))
+		    strncmp(text + blanks, "Cannot process", 14) && strncmp(text + blanks, "Run `", 5))
 			snprintf(ret, 160, "%.*s", (int)(len - blanks), text + blanks);
 		text += len;
 		text += *text == '\n';

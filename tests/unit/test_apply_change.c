@@ -492,10 +492,31 @@ static void test_what_is_not_its_own(void **state)
 	arena_free(a);
 }
 
+/* A failed import does not block its name, once all agents know that. */
+static void test_import_again(void **state)
+{
+	struct arena *a = with_guest();
+	struct command import = { .kind = CMD_IMAGE_IMPORT, .pool = "p", .name = "new", .text = "/i", .node = 1 };
+
+	(void)state;
+	import.incarnation = model_node(a->m, 1)->incarnation;
+	assert_int_equal(order(a, import), 0);
+	assert_int_equal(report(a, "new", "it is a web page"), 0);
+	assert_int_equal(order(a, import), -EEXIST);
+	a->m->level = 5;
+	assert_int_equal(order(a, import), 0);
+	assert_int_equal(order(a, import), -EEXIST);
+	assert_int_equal(report(a, "new", "it is a web page"), 0);
+	create(a, "new", "raw");
+	assert_int_equal(volume(a, "new")->state, VOLUME_READY);
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_refused),
+		cmocka_unit_test(test_import_again),
 		cmocka_unit_test(test_while_it_runs), cmocka_unit_test(test_after_its_guest),
 		cmocka_unit_test(test_snapshot_of_a_guest),
 		cmocka_unit_test(test_snapshot_is_given_up),

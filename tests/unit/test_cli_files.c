@@ -45,10 +45,18 @@ static void test_signs(void **state)
 	canned_expect(NULL, "capacity --from -", "{\u00a0}", 2, "column 2: a no-break space");
 }
 
+/* No order goes out, so no volume is left. */
+static void test_mistyped_image(void **state)
+{
+	(void)state;
+	canned_expect(NULL, "image import /nowhere.qcow2 v", NULL, 1, "this node has no such file");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_marks_and_line_ends),
+		cmocka_unit_test(test_mistyped_image),
 		cmocka_unit_test(test_encodings),
 		cmocka_unit_test(test_signs),
 	};

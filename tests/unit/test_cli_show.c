@@ -270,10 +270,20 @@ static void test_console_denied(void **state)
 	assert_int_equal(WEXITSTATUS(status), reply_exit_code(REPLY_DENIED));
 }
 
+/* A dash means "not known", and a full pool is known to have nothing free. */
+static void test_full_pool(void **state)
+{
+	static const struct canned_answer full[] = { { "pool.list", 0, "[{\"total\":1048576,\"free\":0}]", false }, { 0 } };
+
+	(void)state;
+	canned_expect(full, "pool list", NULL, 0, "1 MiB  0 ");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_shown),
+		cmocka_unit_test(test_full_pool),
 		cmocka_unit_test(test_json),
 		cmocka_unit_test(test_senseless_answers),
 		cmocka_unit_test(test_console_denied),

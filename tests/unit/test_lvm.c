@@ -371,10 +371,21 @@ static void test_closed_meanwhile(void **state)
 	assert_int_equal(f->done, 0);
 }
 
+/* lvm's last line only points to its help. */
+static void test_reason_before_help(void **state)
+{
+	static const char said[] = "  Names including \"_x\" are reserved.\n  Run `lvcreate --help' for more information.\n";
+	struct fixture *f = *state;
+
+	assert_int_equal(create(f, (struct answer[]){ REPORTS(GROUP), { "lvcreate", "", 3, said }, REPORTS(GROUP), { 0 } }), -EINVAL);
+	assert_non_null(strstr(f->result.text, "are reserved"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_create, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_reason_before_help, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_create_again, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_import_again, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_half_grown, set_up, tear_down),

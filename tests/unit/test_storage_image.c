@@ -319,6 +319,7 @@ static void every_format(void **state)
 		const char *file, *made;
 	} rows[] = {
 		{ "s", ":" },
+		{ "s-flat.vmdk", "cp s s-flat.vmdk" },
 		{ "i.qcow2", "qemu-img convert -O qcow2 s i.qcow2" },
 		{ "c.qcow2", "qemu-img convert -c -O qcow2 s c.qcow2" },
 		{ "i.vmdk", "qemu-img convert -O vmdk s i.vmdk" },
@@ -353,6 +354,10 @@ static void bad_images(void **state)
 		const char *file, *made, *why;
 	} rows[] = {
 		{ "none", ":", "not there" },
+		{ "404.qcow2", "echo '<html><body>404 Not Found</body></html>' >404.qcow2", "a web page" },
+		{ "404.img", "printf '\\n<!DOCTYPE html>' >404.img", "a web page" },
+		{ "404.QCOW2.gz", "echo Not Found | gzip >404.QCOW2.gz", "is no .qcow2" },
+		{ "a.zip", "printf 'PK\\003\\004' >a.zip", "unpack it first" },
 		{ "dir", "mkdir dir", "no plain file" },
 		{ "b.qcow2", "qemu-img create -q -f qcow2 -F raw -b /etc/passwd b.qcow2 1M", "another file" },
 		{ "d.qcow2", "qemu-img create -q -f qcow2 -o data_file=$O/x.raw,data_file_raw=on d.qcow2 1M", "" },
@@ -622,10 +627,52 @@ static void from_another_pool(void **state)
 	assert_int_equal(sh(f, "[ \"$(ls -A $P)\" = copy.raw ]"), 0);
 }
 
+/* An export is what its name says, or is refused. An error names the file that it is about. */
+static void names_of_files(void **state)
+{
+	static const char *const refused[] = { "db.ova", "db.ZIP", "db.tar.gz" };
+	struct storage_work w = { .op = STORAGE_EXPORT, .volume = "a", .stored = "raw" };
+	struct fixture *f = *state;
+
+	snprintf(w.file, sizeof(w.file), "%s/db.QCOW2.GZ", f->outside);
+	assert_int_equal(work(f, &w), -ENOENT);
+	assert_non_null(strstr(f->err.text, "/a.raw: there is no such file"));
+	assert_int_equal(WORK(f, .op = STORAGE_CREATE, .volume = "b", .size = MIB, .from = { .volume = "a", .format = "qcow2" }), -ENOENT);
+	assert_non_null(strstr(f->err.text, "/a.qcow2: there is no such file"));
+	assert_int_equal(sh(f, "truncate -s 1M $P/a.raw"), 0);
+	assert_int_equal(work(f, &w), 0);
+	assert_int_equal(sh(f, "[ $(gzip -dc <db.QCOW2.GZ | head -c 3) = QFI ]"), 0);
+	assert_int_equal(work(f, &w), -EEXIST);
+	assert_non_null(strstr(f->err.text, w.file));
+	for (size_t i = 0; i < ARRAY_SIZE(refused); i++) {
+		snprintf(w.file, sizeof(w.file), "%s/%s", f->outside, refused[i]);
+		assert_int_not_equal(work(f, &w), 0);
+		assert_non_null(strstr(f->err.text, "end the name in .qcow2"));
+	}
+	assert_int_equal(sh(f, "[ \"$(ls -A)\" = db.QCOW2.GZ ]"), 0);
+}
+
+/* With the words of the real shell. */
+static void missing_programs(void **state)
+{
+	_cleanup_(mem_freep) char *path = mem_strdup(getenv("PATH"));
+	struct fixture *f = *state;
+
+	assert_int_equal(sh(f, "truncate -s 1M s && for p in stat head tail rm find; do ln -s $(command -v $p) .; done"), 0);
+	setenv("PATH", f->outside, 1);
+	assert_int_not_equal(import(f, "s"), 0);
+	assert_non_null(strstr(f->err.text, "install the package bubblewrap"));
+	assert_int_not_equal(WORK(f, .op = STORAGE_CREATE, .volume = "a", .size = MIB), 0);
+	assert_non_null(strstr(f->err.text, "install the package qemu-utils"));
+	setenv("PATH", path, 1);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(grows, setup, teardown),
+		cmocka_unit_test_setup_teardown(missing_programs, setup, teardown),
+		cmocka_unit_test_setup_teardown(names_of_files, setup, teardown),
 		cmocka_unit_test_setup_teardown(locked_for_a_while, setup, teardown),
 		cmocka_unit_test_setup_teardown(snapshots, setup, teardown),
 		cmocka_unit_test_setup_teardown(copied_by_a_hypervisor, setup, teardown),

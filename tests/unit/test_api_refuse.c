@@ -1,0 +1,37 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Orders that could not do what they seem to: the API refuses them, and names the next step. */
+#include "api_kit.h"
+
+/* Each order that gives a volume its name. A folder takes the same names. */
+static void test_names_of_lvm(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "volume.create", "{\"name\":\"snapshot-1\",\"size\":4096}" },
+		{ "volume.clone", "{\"name\":\"x_tmeta\",\"from\":\"a\"}" },
+		{ "volume.rename", "{\"name\":\"a\",\"to\":\"pvmove0\"}" },
+		{ "image.import", "{\"name\":\"a_rimage_0\",\"path\":\"/i\"}" },
+	};
+	struct fixture *f = *state;
+	struct pool *p = mem_new(struct pool);
+
+	map_put(f->engine.model->pools, "default", p);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		STRCPY(p->backend, "dir");
+		request(f, rows[i][0], rows[i][1]);
+		order_ends(f, 0, "", 11);
+		STRCPY(p->backend, "lvm");
+		request(f, rows[i][0], rows[i][1]);
+		assert_refused(f, REPLY_REFUSED, "lvm reserves names");
+	}
+	request(f, "volume.create", "{\"name\":\"db-snapshot\",\"size\":4096}");
+	order_ends(f, 0, "", 11);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		WITH_API(test_names_of_lvm),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
