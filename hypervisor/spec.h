@@ -71,6 +71,8 @@ void spec_complete(struct guest_spec *spec);
 void spec_print(const struct guest_spec *spec, struct buf *out);
 void spec_free(struct guest_spec *spec);
 void spec_freep(struct guest_spec **spec);
+/* Whether a definition has a key of this name at its top. */
+bool spec_has_key(const char *name);
 bool spec_name_ok(const char *name);
 
 #endif

@@ -379,6 +379,11 @@ static const struct key spec_keys[] = {
 	{ "vnc", read_bool, AT(vnc), false, 0, 0 },
 };
 
+bool spec_has_key(const char *name)
+{
+	return find_key(spec_keys, ARRAY_SIZE(spec_keys), name) != NULL;
+}
+
 static int check_whole(const struct guest_spec *spec, struct err *ret_err)
 {
 	if (!spec->kernel && (spec->initrd || spec->cmdline))

@@ -25,6 +25,9 @@ int model_apply(struct model *m, const struct apply_at *at, const struct command
 /* CMD_POOL_LOCK of that life would be taken now: it would hold the lock, or be the one that waits for it. */
 bool pool_would_lock(const struct model *m, const struct pool *p, const struct owner *life);
 
+/* -EINVAL if a start cannot bring @g to @node (0: any), since the guest has another node. Below level 5 the API asks, not apply. */
+int guest_check_start_on(const struct model *m, const struct guest *g, uint32_t node, struct err *ret_err);
+
 /* A member of a term that opens. */
 struct apply_member {
 	uint32_t node;

@@ -23,6 +23,17 @@ static int take(struct cli *cli, const char *arg, json_t *facts)
 	return 0;
 }
 
+/* Rules may select by such a fact, so it is stored. But the person may have meant the machine's size. */
+static void warn_of_sizes(struct cli *cli, const char *what, const json_t *facts)
+{
+	static const char *const sizes[] = { "memory", "memory_mib", "mem", "ram", "cpu", "cpus", "vcpu", "cores" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(sizes); i++)
+		if (strspn(cli_str(facts, sizes[i]), "0123456789"))
+			cli_error(cli, 0, "%s is only a fact for rules, and does not change what %s has: %s", sizes[i], cli->args[0],
+				  strcmp(what, "node") ? "for that see: domus guest define" : "for that see overcommit in domus-rules(5)");
+}
+
 int facts_set(struct cli *cli, const char *what)
 {
 	json_t *facts = json_object();
@@ -36,7 +47,11 @@ int facts_set(struct cli *cli, const char *what)
 		return ret;
 	}
 	snprintf(done, sizeof(done), "noted of %s", cli->args[0]);
-	return cli_order(cli, METHOD_FACTS_SET, json_pack("{s:s, s:o}", what, cli->args[0], "facts", facts), done);
+	ret = cli_order(cli, METHOD_FACTS_SET, json_pack("{s:s, s:O}", what, cli->args[0], "facts", facts), done);
+	if (ret == 0)
+		warn_of_sizes(cli, what, facts);
+	json_decref(facts);
+	return ret;
 }
 
 void facts_show(struct cli *cli, const json_t *facts)

@@ -246,7 +246,8 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 
 *node set* _NODE_ _NAME_=_VALUE_..., *guest set* _GUEST_ _NAME_=_VALUE_...
 	Facts by which rules select nodes and guests: _rack=r1_, _ssd=true_, _disks=[ssd, 10g]_. A whole number is also how
-	much a node has of a resource of that name: see _resources_ in *SPECIFICATION*. _NAME_= takes a fact away.
+	much a node has of a resource of that name: see _resources_ in *SPECIFICATION*. _NAME_= takes a fact away. A guest's fact cannot be
+	named like a key of its specification, such as _vcpus_: *guest define* changes those.
 
 *node remove* _NODE_ [*--yes*] [*--no-wait*]
 	Forgets a node that is gone for good: its vote, its record and its fence device. Only while it is not
@@ -298,6 +299,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 *guest start* _GUEST_ [*--on* _NODE_] [*--force*] [*--no-wait*]
 	From now on the guest is to run: it is started, and started again elsewhere if its node is lost. Returns
 	when it runs, or says why it does not. *--force* starts it although a rule speaks against it, or in room that a rule reserves.
+	*--on* is refused for a guest that is on another node: *guest migrate* moves it.
 
 *guest stop* _GUEST_ [*--now*] [*--no-wait*]
 	Asks it to power off, and ends it when it has not after the time that its specification allows.

@@ -2,6 +2,8 @@
  * Facts of nodes and guests: showing and setting them. */
 #include "api_priv.h"
 
+#include "hypervisor/spec.h"
+
 #include <string.h>
 
 void api_facts_json(struct jsonw *j, const facts *list)
@@ -24,6 +26,11 @@ static int add(void *ctx, const char *name, const char *value, struct err *ret_e
 
 	if (r < 0)
 		return r;
+	if (*value && !c->node && strcmp(name, "name") != 0 && spec_has_key(name))
+		return err_set(ret_err, -EINVAL,
+			       "%s is a key of the definition, which no fact changes: stop %s, "
+			       "change the key in its file, then: domus guest define FILE",
+			       name, c->name);
 	return fact_set(*value ? &c->facts : &c->unset, &f, ret_err);
 }
 

@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "hypervisor/spec.h"
+#include "policy/apply.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -138,8 +139,18 @@ static void order_want(struct api *api, struct call *call, enum desired desired)
 
 void api_guest_start(void *ctx, struct call *call)
 {
-	if (api_guest(ctx, call))
-		order_want(ctx, call, DESIRED_RUNNING);
+	struct api *api = ctx;
+	const struct model *m = engine_model(api->engine);
+	const struct guest *g = api_guest(api, call);
+	struct err err;
+	uint32_t node;
+
+	if (!g || !wanted_node(api, call, &node))
+		return;
+	if (m->level < 5 && guest_check_start_on(m, g, node, &err) < 0)
+		call_fail_err(call, &err);
+	else
+		order_want(api, call, DESIRED_RUNNING);
 }
 
 /* Without the majority the wish could not be kept; but who switches a site off has another way. */

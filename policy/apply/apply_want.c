@@ -93,6 +93,18 @@ static void note_wish(struct model *m, struct guest *g, const struct command *c,
 			   .text);
 }
 
+int guest_check_start_on(const struct model *m, const struct guest *g, uint32_t node, struct err *ret_err)
+{
+	const char *at = model_node_name(m, g->owner.node), *state = guest_state_text(g->state);
+
+	if (!node || is_down(g) || node == (guest_coming_to(g) ?: g->owner.node))
+		return 0;
+	if (g->state == GUEST_RUNNING && g->desired == DESIRED_RUNNING)
+		return err_set(ret_err, -EINVAL, "%s runs on %s already: move it with: domus guest migrate %s %s", g->name, at, g->name,
+			       model_node_name(m, node));
+	return err_set(ret_err, -EINVAL, "%s is %s on %s, and --on places only a stopped guest: leave --on out, or stop the guest first", g->name, state, at);
+}
+
 static int want_running(struct model *m, struct guest *g, const struct command *c,
 			struct err *ret_err)
 {
@@ -101,6 +113,8 @@ static int want_running(struct model *m, struct guest *g, const struct command *
 
 	if (c->node && !apply_find_node(m, c->node, ret_err))
 		return -ENOENT;
+	if (m->level >= 5 && guest_check_start_on(m, g, c->node, ret_err) < 0)
+		return -EINVAL;
 	if (g->state == GUEST_IO_ERROR && !g->operation)
 		operation_order(m, g, OP_RESUME, &g->owner);
 	else if (is_wanted_so(m, g, c))

@@ -27,10 +27,37 @@ static void test_names_of_lvm(void **state)
 	order_ends(f, 0, "", 11);
 }
 
+/* Such a fact of earlier days can be taken away, and a node has no definition. */
+static void test_fact_like_a_key(void **state)
+{
+	struct fixture *f = *state;
+
+	add_guest(f->engine.model, "web1", 1);
+	request(f, "facts.set", "{\"guest\":\"web1\",\"facts\":{\"vcpus\":\"4\"}}");
+	assert_refused(f, REPLY_BAD_REQUEST, "domus guest define FILE");
+	request(f, "facts.set", "{\"guest\":\"web1\",\"facts\":{\"vcpus\":\"\"}}");
+	order_ends(f, 0, "", 11);
+	request(f, "facts.set", "{\"node\":\"n1\",\"facts\":{\"disks\":\"ssd\"}}");
+	order_ends(f, 0, "", 12);
+}
+
+static void test_start_elsewhere(void **state)
+{
+	struct fixture *f = *state;
+
+	add_guest(f->engine.model, "web1", 1);
+	request(f, "guest.start", "{\"name\":\"web1\",\"on\":\"n2\"}");
+	assert_refused(f, REPLY_REFUSED, "domus guest migrate web1 n2");
+	request(f, "guest.start", "{\"name\":\"web1\",\"on\":\"n1\"}");
+	order_ends(f, 0, "", 11);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_API(test_names_of_lvm),
+		WITH_API(test_start_elsewhere),
+		WITH_API(test_fact_like_a_key),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -279,10 +279,20 @@ static void test_full_pool(void **state)
 	canned_expect(full, "pool list", NULL, 0, "1 MiB  0 ");
 }
 
+static void test_fact_like_a_size(void **state)
+{
+	static const struct canned_answer noted[] = { { "facts.set", 0, "{}", false }, { 0 } };
+
+	(void)state;
+	canned_expect(noted, "guest set web1 memory=4G", NULL, 0, "does not change what web1 has");
+	canned_expect(noted, "node set n1 cpu=64", NULL, 0, "overcommit");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_shown),
+		cmocka_unit_test(test_fact_like_a_size),
 		cmocka_unit_test(test_full_pool),
 		cmocka_unit_test(test_json),
 		cmocka_unit_test(test_senseless_answers),

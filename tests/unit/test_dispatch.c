@@ -71,7 +71,7 @@ static void test_orders(void **state)
 		{ "image.import", "{\"name\":\"v\",\"path\":\"/i\"}", CMD_IMAGE_IMPORT, "v", 1 },
 		{ "image.export", "{\"name\":\"v\",\"path\":\"/i\",\"format\":\"vmdk\"}", CMD_IMAGE_EXPORT, "v", 1 },
 		{ "guest.undefine", "{\"name\":\"web1\"}", CMD_GUEST_UNDEFINE, "web1", 0 },
-		{ "guest.start", "{\"name\":\"web1\",\"on\":\"n2\"}", CMD_GUEST_WANT, "web1", 2 },
+		{ "guest.start", "{\"name\":\"web1\",\"on\":\"n1\"}", CMD_GUEST_WANT, "web1", 1 },
 		{ "guest.stop", "{\"name\":\"web1\",\"now\":true}", CMD_GUEST_WANT, "web1", 0 },
 		{ "guest.pause", "{\"name\":\"web1\"}", CMD_GUEST_WANT, "web1", 0 },
 		{ "guest.resume", "{\"name\":\"web1\"}", CMD_GUEST_WANT, "web1", 0 },

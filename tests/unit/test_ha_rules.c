@@ -234,10 +234,26 @@ static void test_reserve(void **state)
 	arena_free(a);
 }
 
+/* A start does not move a guest. An agent of level 4 says yes to it, so apply refuses from level 5 on. */
+static void test_start_elsewhere(void **state)
+{
+	struct arena *a = arena_new(2, false);
+	struct command start = { .kind = CMD_GUEST_WANT, .name = "web1", .desired = DESIRED_RUNNING, .node = 2 };
+
+	(void)state;
+	arena_run(a, "web1", 100, 1);
+	assert_int_equal(arena_apply(a, &start), 0);
+	a->m->level = 5;
+	assert_int_equal(arena_apply(a, &start), -EINVAL);
+	assert_non_null(strstr(a->err.text, "web1 runs on n1 already"));
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_reserve),
+		cmocka_unit_test(test_start_elsewhere),
 		cmocka_unit_test(test_evacuate), cmocka_unit_test(test_window),	  cmocka_unit_test(test_drained_twice),
 		cmocka_unit_test(test_order),	 cmocka_unit_test(test_mend),	  cmocka_unit_test(test_balance),
 		cmocka_unit_test(test_failback), cmocka_unit_test(test_restart),
