@@ -31,6 +31,9 @@ struct plan_step {
 struct plan {
 	VEC(struct plan_step) steps;
 	VEC(const struct guest *) left;	/* nothing can be done for them now: planner_explain says why */
+	/* Of a loss without other moves: the first guest that is left though a node has room for it, and the rule's line that bars it there. */
+	const struct guest *barred;
+	uint32_t barred_line;
 };
 void plan_free(struct plan *plan);
 

@@ -8,5 +8,10 @@
 
 /* rules_check with the model's own nodes and guests, what they have and need included. */
 void policy_check(const struct model *m, const struct rules *r, struct problems *out);
+/*
+ * Whether the cluster takes these rules without --force: the one judge for `policy check` and for apply. Returns 0, -EINVAL for errors of
+ * policy_check, or -ENOSPC for the error of reserve_check.
+ */
+int policy_judge(const struct model *m, const struct rules *r, struct problems *out);
 
 #endif

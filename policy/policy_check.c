@@ -2,6 +2,8 @@
  * Rules against the nodes and guests that there are. */
 #include "policy/policy.h"
 
+#include "policy/reserve.h"
+
 #include <stdlib.h>
 
 /* A subject with facts of its own: those of the record, how much memory it has or needs (0: none, or nobody knows), and whether a guest can say that it is ready. */
@@ -53,4 +55,17 @@ void policy_check(const struct model *m, const struct rules *r, struct problems 
 	rules_check(r, &guests, &nodes, out);
 	drop(&guests);
 	drop(&nodes);
+}
+
+int policy_judge(const struct model *m, const struct rules *r, struct problems *out)
+{
+	_cleanup_(planner_freep) struct planner *p = NULL;
+
+	policy_check(m, r, out);
+	if (out->errors)
+		return -EINVAL;
+	if (out->v.n == PROBLEMS_MAX) /* warnings must not crowd the error out */
+		out->v.n--;
+	p = planner_new(m, r, m->time_us);
+	return reserve_check(p, r, out);
 }

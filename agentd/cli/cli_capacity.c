@@ -39,6 +39,29 @@ static int ask(struct cli *cli, const struct model *m, struct question *ret)
 	return 0;
 }
 
+/* A node without the fact counts as a place of its own, which may be too hopeful. If no node has the fact that was asked for, there is no answer. */
+static int check_fact(struct cli *cli, const struct model *m, const char *fact)
+{
+	_cleanup_(buf_free) struct buf without = { 0 };
+	struct map_iter it = { 0 };
+	const struct node *n;
+	bool any = false;
+
+	if (!strcmp(fact, "node") || !strcmp(fact, "name"))
+		return 0;
+	while ((n = map_next(m->nodes, &it)))
+		if (fact_find(&n->facts, fact))
+			any = true;
+		else if (!n->arbiter)
+			buf_printf(&without, "%s%s", without.len ? ", " : "", n->name);
+	if (!any && cli->n_args)
+		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND), "capacity: no node has the fact %s: set it with: domus node set NODE %s=VALUE", fact, fact);
+	if (without.len)
+		cli_error(cli, 0, "capacity: a node without the fact %s counts as a %s of its own (%s): set it with: domus node set NODE %s=VALUE", fact, fact,
+			  buf_cstr(&without), fact);
+	return 0;
+}
+
 static void names_of(const struct capacity_loss *l, struct buf *out)
 {
 	const struct guest *const *g;
@@ -49,7 +72,7 @@ static void names_of(const struct capacity_loss *l, struct buf *out)
 
 static const char *what_is_missing(const struct capacity_loss *l)
 {
-	return l->no_majority ? "majority" : l->no_disk ? "disks" : "room";
+	return l->no_majority ? "majority" : l->no_disk ? "disks" : l->barred ? "rule" : "room";
 }
 
 static bool waits_for_person(const struct node *n)
@@ -111,7 +134,10 @@ static void show_capacity(struct cli *cli, const struct question *q, const struc
 
 		names_of(l, &names);
 		text_cell(&t, l->text);
-		text_cell(&t, what_is_missing(l));
+		if (l->barred && !l->no_disk)
+			text_cellf(&t, "a node that line %u allows", l->barred_line);
+		else
+			text_cell(&t, what_is_missing(l));
 		text_cell(&t, buf_cstr(&names));
 	}
 	if (c->fatal.n) {
@@ -156,6 +182,7 @@ static int run_capacity(struct cli *cli)
 	int rc = plan_model(cli, &m, &stamp);
 
 	rc = rc ? rc : ask(cli, m, &q);
+	rc = rc ? rc : check_fact(cli, m, q.topology);
 	if (rc) {
 		model_free(m);
 		return rc;
@@ -166,7 +193,9 @@ static int run_capacity(struct cli *cli)
 		print_json(cli, &stamp, m, &q, &c);
 	else
 		show_capacity(cli, &q, &c), show_remarks(cli, m);
-	survived = c.survived == c.sets;
+	if (!c.sets)
+		cli_error(cli, 0, "capacity: too few %ss take guests to lose %u: ask for fewer with --losses, and see: domus node list", q.topology, q.losses);
+	survived = c.sets && c.survived == c.sets;
 	capacity_free(&c);
 	planner_free(p);
 	model_free(m);

@@ -53,7 +53,7 @@ static int ask_outline(struct cli *cli, struct buf *ret, struct reply *ret_stamp
 static int take_rules(struct cli *cli, struct model *m)
 {
 	struct buf text = { 0 };
-	int rc = plan_read_policy(cli, cli->options[OPT_RULES], m, true, &text);
+	int rc = plan_read_policy(cli, cli->options[OPT_RULES], m, POLICY_TRIED, &text);
 
 	vec_push(&m->policies, (struct policy_version){ .index = m->index, .text = buf_take(&text) });
 	return rc ? rc : model_take_rules(m) == 0 ? 0 : EXIT_USAGE;
@@ -406,7 +406,7 @@ static int wish_fail(struct cli *cli, struct wish *w)
 static int wish_policy(struct cli *cli, struct wish *w)
 {
 	struct buf text = { 0 };
-	int rc = plan_read_policy(cli, cli->args[0], w->m, false, &text);
+	int rc = plan_read_policy(cli, cli->args[0], w->m, cli_flag(cli, OPT_APPLY) ? POLICY_APPLIED : POLICY_PLANNED, &text);
 
 	w->order.kind = CMD_POLICY_SET;
 	w->order.policy = buf_take(&text);

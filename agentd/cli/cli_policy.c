@@ -36,8 +36,33 @@ static void tell_problems(struct cli *cli, const char *path, const struct proble
 	print_lines(cli->io->err, buf_cstr(&out));
 }
 
+/* A file that came out empty by mistake must not take all rules away. */
+static bool removes_all(const struct model *m, const struct rules *rules, struct problems *problems)
+{
+	if (rules->v.n || !m->rules || !m->rules->v.n)
+		return false;
+	problem_add(problems, SEVERITY_ERROR, (struct spot){ 0 }, 0, "the file holds no rule, so all rules in force would go",
+		    "if that is meant: domus policy apply FILE --force");
+	return true;
+}
+
+/* Returns the exit code. */
+static int judge(const struct model *m, const struct rules *rules, enum policy_use use, struct problems *problems)
+{
+	int rc;
+
+	if (use == POLICY_TRIED || use == POLICY_COMPARED) {
+		policy_check(m, rules, problems);
+		return problems->errors && use == POLICY_COMPARED ? EXIT_USAGE : 0;
+	}
+	rc = policy_judge(m, rules, problems);
+	if (rc == -EINVAL)
+		return EXIT_USAGE;
+	return rc < 0 || (use == POLICY_APPLIED && removes_all(m, rules, problems)) ? EXIT_REFUSED : 0;
+}
+
 /* The caller frees @problems, in any case. */
-static int read_policy(struct cli *cli, const char *path, const struct model *m, bool tried, struct buf *ret_text,
+static int read_policy(struct cli *cli, const char *path, const struct model *m, enum policy_use use, struct buf *ret_text,
 		       struct problems *problems)
 {
 	struct rules *rules = NULL;
@@ -49,25 +74,25 @@ static int read_policy(struct cli *cli, const char *path, const struct model *m,
 	    rules_parse(buf_cstr(ret_text), ret_text->len, problems, &rules) < 0)
 		rc = EXIT_USAGE;
 	else
-		policy_check(m, rules, problems);
-	if (problems->errors && !tried && !cli_flag(cli, OPT_FORCE))
-		rc = EXIT_USAGE;
+		rc = judge(m, rules, cli_flag(cli, OPT_FORCE) ? POLICY_TRIED : use, problems);
 	tell_problems(cli, path, problems, ret_text);
+	if (rc == EXIT_REFUSED && rules->v.n)
+		cli_error(cli, rc, "policy apply takes these rules only with --force");
 	rules_free(rules);
 	return rc;
 }
 
-int plan_read_policy(struct cli *cli, const char *path, const struct model *m, bool tried, struct buf *ret_text)
+int plan_read_policy(struct cli *cli, const char *path, const struct model *m, enum policy_use use, struct buf *ret_text)
 {
 	_cleanup_(problems_free) struct problems problems = { 0 };
 
-	return read_policy(cli, path, m, tried, ret_text, &problems);
+	return read_policy(cli, path, m, use, ret_text, &problems);
 }
 
 /* What is to be done with the policy of the file that was named, once it is read and has no errors. */
 typedef int policy_fn(struct cli *cli, const struct model *m, const struct buf *text, const struct reply *stamp);
 
-static int with_policy(struct cli *cli, policy_fn *then)
+static int with_policy(struct cli *cli, enum policy_use use, policy_fn *then)
 {
 	_cleanup_(buf_free) struct buf text = { 0 };
 	struct model *m = NULL;
@@ -75,7 +100,7 @@ static int with_policy(struct cli *cli, policy_fn *then)
 	int rc = plan_model(cli, &m, &stamp);
 
 	if (rc == 0)
-		rc = plan_read_policy(cli, cli->args[0], m, false, &text);
+		rc = plan_read_policy(cli, cli->args[0], m, use, &text);
 	if (rc == 0)
 		rc = then(cli, m, &text, &stamp);
 	model_free(m);
@@ -110,7 +135,7 @@ static int run_check(struct cli *cli)
 
 	if (rc)
 		return rc;
-	rc = read_policy(cli, cli->args[0], m, false, &text, &problems);
+	rc = read_policy(cli, cli->args[0], m, POLICY_APPLIED, &text, &problems);
 	if (cli_flag(cli, OPT_JSON) && (rc == 0 || problems.errors))
 		print_problems(cli, &stamp, &problems);
 	else if (rc == 0)
@@ -153,91 +178,118 @@ static json_t *missing_json(const lines *from, const lines *in)
 	return list;
 }
 
-static void print_diff(struct cli *cli, const struct reply *stamp, const lines *before, const lines *after)
-{
-	json_t *all = json_pack("{s:o, s:o}", "added", missing_json(after, before), "removed", missing_json(before, after));
-
-	cli_print_json(cli, stamp, all);
-	json_decref(all);
-}
-
-/* Says whether any line was printed. */
-static bool print_missing(struct cli *cli, const lines *from, const lines *in, char mark)
-{
-	char *const *p;
-	bool any = false;
-
-	vec_each(p, from) {
-		_cleanup_(buf_free) struct buf safe = { 0 };
-
-		if (has(in, *p))
-			continue;
-		text_safe(&safe, *p);
-		fprintf(cli->io->out, "%c %s\n", mark, buf_cstr(&safe));
-		any = true;
-	}
-	return any;
-}
-
 static void print_rules(const struct rules *r, struct buf *out)
 {
 	if (r)
 		rules_print(r, out);
 }
 
-static void show_lines(struct cli *cli, const lines *before, const lines *after)
-{
-	bool any = print_missing(cli, before, after, '-');
-
-	any |= print_missing(cli, after, before, '+');
-	if (!any)
-		fputs("the same rules\n", cli->io->out);
-}
-
-static int show_diff(struct cli *cli, const struct model *m, const struct buf *text, const struct reply *stamp)
+/* The rules that @text would have "added" and "removed". */
+static json_t *diff_json(const struct model *m, const struct buf *text)
 {
 	_cleanup_(buf_free) struct buf old = { 0 }, new = { 0 };
 	struct problems problems = { 0 };
 	struct rules *rules = NULL;
 	lines before = { 0 }, after = { 0 };
+	json_t *diff;
 
 	rules_parse(buf_cstr(text), text->len, &problems, &rules);
 	print_rules(m->rules, &old);
 	print_rules(rules, &new);
 	split(old.data, &before);
 	split(new.data, &after);
-	if (cli_flag(cli, OPT_JSON))
-		print_diff(cli, stamp, &before, &after);
-	else
-		show_lines(cli, &before, &after);
+	diff = json_pack("{s:o, s:o}", "added", missing_json(&after, &before), "removed", missing_json(&before, &after));
 	vec_free(&before);
 	vec_free(&after);
 	problems_free(&problems);
 	rules_free(rules);
+	return diff;
+}
+
+/* Says whether any line was printed. */
+static bool print_marked(struct cli *cli, const json_t *list, char mark)
+{
+	json_t *line;
+	size_t i;
+
+	json_array_foreach(list, i, line) {
+		_cleanup_(buf_free) struct buf safe = { 0 };
+
+		text_safe(&safe, json_string_value(line));
+		fprintf(cli->io->out, "%c %s\n", mark, buf_cstr(&safe));
+	}
+	return i > 0;
+}
+
+static void show_lines(struct cli *cli, const json_t *diff)
+{
+	bool any = print_marked(cli, json_object_get(diff, "removed"), '-');
+
+	any |= print_marked(cli, json_object_get(diff, "added"), '+');
+	if (!any)
+		fputs("the same rules\n", cli->io->out);
+}
+
+static int show_diff(struct cli *cli, const struct model *m, const struct buf *text, const struct reply *stamp)
+{
+	json_t *diff = diff_json(m, text);
+
+	if (cli_flag(cli, OPT_JSON))
+		cli_print_json(cli, stamp, diff);
+	else
+		show_lines(cli, diff);
+	json_decref(diff);
 	return 0;
 }
 
 static int run_diff(struct cli *cli)
 {
-	return with_policy(cli, show_diff);
+	return with_policy(cli, POLICY_COMPARED, show_diff);
 }
 
 /* ---- the cluster's ---- */
 
+static json_t *set_params(const struct cli *cli, const char *text)
+{
+	return json_pack("{s:s, s:b}", "text", text, "force", (int)cli_flag(cli, OPT_FORCE));
+}
+
 static int set_policy(struct cli *cli, const char *text, const char *done)
 {
-	return cli_order(cli, METHOD_POLICY_SET, json_pack("{s:s, s:b}", "text", text, "force", (int)cli_flag(cli, OPT_FORCE)), done);
+	return cli_order(cli, METHOD_POLICY_SET, set_params(cli, text), done);
+}
+
+/* A line about a time zone is no rule: Domus has added it. */
+static size_t count_rules(const json_t *list)
+{
+	size_t i, n = 0;
+	json_t *line;
+
+	json_array_foreach(list, i, line)
+		n += strncmp(json_string_value(line), "zone ", 5) != 0;
+	return n;
 }
 
 static int apply(struct cli *cli, const struct model *m, const struct buf *text, const struct reply *stamp)
 {
-	(void)m, (void)stamp;
-	return set_policy(cli, buf_cstr(text), "these rules are in force; domus policy rollback brings the ones before back");
+	json_t *diff = diff_json(m, text);
+	struct reply r;
+	int rc = cli_call(cli, METHOD_POLICY_SET, set_params(cli, buf_cstr(text)), &r);
+
+	(void)stamp;
+	if (rc == 0)
+		json_object_update(r.result, diff);
+	if (rc == 0 && !cli_json(cli, &r))
+		fprintf(cli->io->out, "these rules are in force: %zu added, %zu removed; domus policy rollback brings the ones before back\n",
+			count_rules(json_object_get(diff, "added")), count_rules(json_object_get(diff, "removed")));
+	reply_clear(&r);
+	json_decref(diff);
+	return rc;
 }
 
 static int run_apply(struct cli *cli)
 {
-	return with_policy(cli, apply);
+	return with_policy(cli, POLICY_APPLIED, apply);
 }
 
 static json_t *which_version(const struct cli *cli)

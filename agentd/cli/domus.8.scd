@@ -139,8 +139,8 @@ With *--apply* the plan is ordered as well, unless a guest or a node has changed
 *--from* _FILE_ plans for the cluster of an outline, without any agent; "-" is the standard input. *--rules* _FILE_ plans with these rules in place of those in force.
 
 *capacity* [_FACT_] [*--losses* _N_] [*--rules* _FILE_] [*--from* _FILE_]
-	Which nodes may fail, alone or _N_ of them together, and which guests would stay down for lack of room, of their disks or of the majority (exit code 4). _FACT_ asks for places: all
-	nodes of one *rack* fail at once. Without these words it asks for what a *reserve* rule keeps free.
+	Which nodes may fail, alone or _N_ of them together, and which guests would stay down for lack of room, of a node that the rules allow, of their disks or of the majority (exit code 4). _FACT_ asks for places: all
+	nodes of one *rack* fail at once. A fact that no node has is refused (exit code 3). Without these words it asks for what a *reserve* rule keeps free.
 
 *export*
 	The cluster's outline, for *--from* and for other programs: nodes, guests and what they need, without secrets and specifications. A JSON object; *domus-api*(7) tells
@@ -158,9 +158,11 @@ With *--apply* the plan is ordered as well, unless a guest or a node has changed
 
 *policy check* _FILE_ [*--from* _FILE_], *policy diff* _FILE_ [*--from* _FILE_]
 	What is wrong with the rules in a file, for this cluster too; which rules would go and come. With *--from*: for the cluster of an outline.
+	*check* judges as *apply* does, and ends with the same exit code.
 
 *policy apply* _FILE_ [*--force*]
-	The cluster follows these rules from now on, in place of all others.
+	The cluster follows these rules from now on, in place of all others. Says how many rules come and go (in JSON *added* and *removed* list them).
+	Rules that contradict (exit code 2), a reserve that the cluster cannot keep, and a file that leaves no rule (both 4) need *--force*.
 
 *policy show* [_VERSION_], *policy history*, *policy rollback* [_VERSION_] [*--force*]
 	The rules in force or those of a version; the last ten versions, and who brought them; back to the version before, or to that one.

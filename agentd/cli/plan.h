@@ -13,10 +13,15 @@
  */
 int plan_model(struct cli *cli, struct model **ret, struct reply *ret_stamp);
 
-/*
- * A policy's text from a file, with what it says about time zones; its problems, with @m's nodes and guests, are told on stderr. EXIT_USAGE if there are
- * errors, unless only the cluster contradicts it, and the rules are only @tried, or --force was given.
- */
-int plan_read_policy(struct cli *cli, const char *path, const struct model *m, bool tried, struct buf *ret_text);
+/* What rules are read for. Each use refuses what the one before refuses, and more. */
+enum policy_use {
+	POLICY_TRIED,		/* a text that cannot be read; with --force every use is this one */
+	POLICY_COMPARED,	/* contradictions */
+	POLICY_PLANNED,		/* a reserve that the cluster cannot keep */
+	POLICY_APPLIED,		/* a text that takes all rules away */
+};
+
+/* A policy's text from a file, with what it says about time zones; its problems, with @m's nodes and guests, are told on stderr. Returns the exit code. */
+int plan_read_policy(struct cli *cli, const char *path, const struct model *m, enum policy_use use, struct buf *ret_text);
 
 #endif

@@ -16,32 +16,19 @@ static int refuse(const struct problems *problems, struct err *ret_err)
 	return p ? err_set(ret_err, -EINVAL, "policy: line %u: %s", p->spot.line, p->text) : err_set(ret_err, -EINVAL, "policy: it has errors");
 }
 
-static int check_reserve(const struct model *m, const struct rules *rules, struct err *ret_err)
-{
-	_cleanup_(planner_freep) struct planner *p = planner_new(m, rules, m->time_us);
-	struct err err;
-
-	if (reserve_check(p, rules, &err) == 0)
-		return 0;
-	return err_set(ret_err, -ENOSPC, "policy: %s: --force takes it all the same", err.text);
-}
-
 static int check(const struct model *m, const struct command *c, struct err *ret_err)
 {
-	struct problems problems = { 0 };
+	struct problems problems = { .level4_words = m->level < 5 };
 	struct rules *rules = NULL;
-	int rc = 0;
+	int rc;
 
 	if (strlen(c->policy) > MODEL_POLICY_MAX)
 		return err_set(ret_err, -E2BIG, "policy: longer than %d bytes", MODEL_POLICY_MAX);
-	if (rules_parse(c->policy, strlen(c->policy), &problems, &rules) < 0)
-		rc = refuse(&problems, ret_err);
-	else if (!c->ok)
-		policy_check(m, rules, &problems);
-	if (rc == 0 && problems.errors)
-		rc = refuse(&problems, ret_err);
+	rc = rules_parse(c->policy, strlen(c->policy), &problems, &rules);
 	if (rc == 0 && !c->ok)
-		rc = check_reserve(m, rules, ret_err);
+		rc = policy_judge(m, rules, &problems);
+	if (rc < 0)
+		rc = rc == -ENOSPC ? reserve_refuse(&problems, "policy", "takes it", ret_err) : refuse(&problems, ret_err);
 	problems_free(&problems);
 	rules_free(rules);
 	return rc;

@@ -48,7 +48,7 @@ static int check_fits(const struct model *m, const struct guest *g, const struct
 	_cleanup_(planner_freep) struct planner *p = planner_new(m, m->rules, m->time_us);
 	const struct place_wish anew = { .only = c->node, .anew = true };
 	char why[MODEL_TEXT_MAX];
-	struct err reserved;
+	_cleanup_(problems_free) struct problems reserved = { .level4_words = m->level < 5 };
 	uint32_t node;
 
 	if (!any_facts(m))
@@ -63,7 +63,7 @@ static int check_fits(const struct model *m, const struct guest *g, const struct
 	planner_promise(p, g->name, node);
 	if (c->ok || reserve_check(p, m->rules, &reserved) == 0)
 		return 0;
-	return err_set(ret_err, -ENOSPC, "start %s: %s: --force starts it all the same", g->name, reserved.text);
+	return reserve_refuse(&reserved, SAY("start ", g->name), "starts it", ret_err);
 }
 
 /* It is not started by itself at once, or at all: the cluster may be disarmed. */

@@ -82,7 +82,11 @@ static void judge(struct check *c, const struct room *room, const struct rule *r
 	uint64_t left = left_after(room, &places, nodes, fail);
 
 	places_free(&places);
-	if (n <= fail)
+	if (n <= fail && fail && !c->out->level4_words)
+		check_error(c, at, other, SAY(drain ? "this leaves " : "the cluster has ", places_text(n, topology).text,
+					      ", but a reserve for the loss of ", NUM(fail), " needs ", NUM(fail + 1)),
+			    drain ? "drain fewer nodes at a time, or reserve less" : "add nodes first, or reserve less");
+	else if (n <= fail)
 		check_error(c, at, other, SAY(drain ? "this leaves " : "there are ", places_text(n, topology).text,
 					      fail ? ", and that many are to be able to fail" : ""), NULL);
 	else if (room->memory && left < room->needed)

@@ -27,6 +27,7 @@ struct problem {
 struct problems {
 	VEC(struct problem) v;
 	size_t errors, warnings;	/* those that were not kept included */
+	bool level4_words;		/* set by the caller: replicas compare refusals, so these must read as at level 4 */
 };
 /* The first error, or NULL. */
 const struct problem *problems_error(const struct problems *p);

@@ -137,6 +137,8 @@ static void list_left(const struct trial *t, const numbers *nodes, struct capaci
 	struct plan plan = { 0 };
 
 	plan_loss(t->p, nodes, true, &plan);
+	loss->barred = plan.barred;
+	loss->barred_line = plan.barred_line;
 	for (size_t k = 0; k < plan.left.n; k++) {
 		bool stranded = is_stranded(t->p, nodes, plan.left.v[k]);
 

@@ -362,6 +362,33 @@ static void lose(struct planner *p, uint32_t node, planner_guests *victims)
 	vec_free(&there);
 }
 
+/* The line of a rule that keeps @g from an open node with room, or 0. The judge asks for room before it asks the rules. */
+static uint32_t barring_line(const struct planner *p, struct planner_guest *g)
+{
+	struct ask a = planner_ask(&g, 1, &(struct place_wish){ .anew = true });
+	struct verdict v = { 0 };
+
+	for (uint32_t i = 0; i < p->nodes.n && !v.line; i++)
+		if (!p->nodes.v[i].closed)
+			planner_judge(p, &a, i, &v);
+	return v.line;
+}
+
+/* Leaves the planner as it would be after the plan's steps. */
+static void find_barred(struct planner *p, struct plan *plan)
+{
+	const struct plan_step *s;
+
+	vec_each(s, &plan->steps)
+		planner_suppose(p, planner_find(p, s->guest->name), planner_number(p, s->to), NOWHERE);
+	for (size_t i = 0; i < plan->left.n && !plan->barred; i++) {
+		struct planner_guest *g = planner_find(p, plan->left.v[i]->name);
+
+		plan->barred_line = g->rules.n ? barring_line(p, g) : 0;
+		plan->barred = plan->barred_line ? g->record : NULL;
+	}
+}
+
 void plan_loss(struct planner *p, const numbers *nodes, bool still, struct plan *ret)
 {
 	struct work w = { .p = p, .plan = ret, .lost = true, .still = still };
@@ -375,6 +402,8 @@ void plan_loss(struct planner *p, const numbers *nodes, bool still, struct plan 
 		lose(p, nodes->v[i], &victims);
 	plan_chains(&w);
 	plan_work(&w, &victims);
+	if (still && ret->left.n)
+		find_barred(p, ret);
 	planner_back(p, mark);
 	for (size_t i = 0; i < nodes->n; i++)
 		planner_open(p, nodes->v[i], closed.v[i]);

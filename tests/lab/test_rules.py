@@ -18,7 +18,7 @@ def rules(cluster: Cluster) -> Iterator[Callable[[str], None]]:
         cluster.ask("policy", "apply", "-", stdin=text)
 
     yield apply
-    apply("")
+    cluster.ask("policy", "apply", "-", "--force", stdin="")
 
 
 def test_waits_until_ready(cluster: Cluster, rules: Callable[[str], None]) -> None:

@@ -249,10 +249,32 @@ static void test_start_elsewhere(void **state)
 	arena_free(a);
 }
 
+/* A refusal names the rule that is in the reserve's way. At level 4 it keeps the words of that version. */
+static void test_reserve_and_apart(void **state)
+{
+	struct arena *a = arena_new(2, false);
+	struct command start = { .kind = CMD_GUEST_WANT, .name = "web2", .desired = DESIRED_RUNNING };
+	struct command more = { .kind = CMD_POLICY_SET, .policy = mem_strdup("reserve capacity for 2 node failures") };
+
+	(void)state;
+	arena_rules(a, "apart web*\nreserve capacity for 1 node failure");
+	arena_run(a, "web1", 100, 1);
+	arena_define(a, "web2", 100);
+	assert_int_equal(arena_apply(a, &more), -EINVAL);
+	assert_string_equal(a->err.text, "policy: line 1: there are 2 nodes, and that many are to be able to fail");
+	assert_int_equal(arena_apply(a, &start), -ENOSPC);
+	assert_string_equal(a->err.text, "start web2: without n1 there would be no room for web1, which line 2 reserves: --force starts it all the same");
+	a->m->level = 5;
+	assert_int_equal(arena_apply(a, &start), -ENOSPC);
+	assert_non_null(strstr(a->err.text, "\"apart\" in line 1 would keep web1 from a node with room: add a node"));
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_reserve),
+		cmocka_unit_test(test_reserve_and_apart),
 		cmocka_unit_test(test_start_elsewhere),
 		cmocka_unit_test(test_evacuate), cmocka_unit_test(test_window),	  cmocka_unit_test(test_drained_twice),
 		cmocka_unit_test(test_order),	 cmocka_unit_test(test_mend),	  cmocka_unit_test(test_balance),
