@@ -4,7 +4,7 @@ cli.dir := agentd/cli
 cli.may := base policy proto outline client
 cli.pkg := jansson libcrypto
 cli.adapters := %
-cli.units := ovf cli_text cli_args cli_manual cli_show cli_follow cli_ledger cli_plan cli_files cli_policy plans export_file
+cli.units := ovf cli_text cli_args cli_manual cli_show cli_follow cli_ledger cli_plan cli_files cli_policy cli_json plans export_file
 
 PROGRAMS += domus
 domus.main := agentd/cli/main.c
