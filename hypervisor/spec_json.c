@@ -427,7 +427,7 @@ int spec_parse(const char *text, size_t len, struct guest_spec **ret_spec, struc
 		return err_set(ret_err, -E2BIG, "guest specification: longer than %d bytes",
 			       SPEC_JSON_MAX);
 	root = json_loadb(text, len, JSON_REJECT_DUPLICATES, &je);
-	sign = root ? NULL : saved_sign_at(text, len, (size_t)je.position);
+	sign = root ? NULL : saved_json_fault(text, len, (size_t)je.position);
 	if (sign)
 		return err_set(ret_err, -EINVAL, "guest specification: line %d, column %d: %s: %s",
 			       je.line, je.column, sign->name, sign->remedy);

@@ -93,9 +93,27 @@ const struct saved_sign *saved_sign_in(const char *text, size_t len)
 	return NULL;
 }
 
-const struct saved_sign *saved_sign_at(const char *text, size_t len, size_t at)
+/* The last character before byte @at that is no white space, or 0. */
+static char last_before(const char *text, size_t at)
 {
+	while (at && memchr(" \t\r\n", text[at - 1], 4))
+		at--;
+	return at ? text[at - 1] : '\0';
+}
+
+const struct saved_sign *saved_json_fault(const char *text, size_t len, size_t at)
+{
+	static const struct saved_sign empty = { "", "the text is empty", "write the file anew" };
+	static const struct saved_sign comment = { "", "JSON has no comments", "remove this one" };
+	static const struct saved_sign comma = { "", "a comma follows the last item", "remove it" };
 	size_t from = at > 3 ? at - 3 : 0;
 
-	return at <= len ? saved_sign_in(text + from, (len - at > 3 ? at + 3 : len) - from) : NULL;
+	if (!at || at > len)
+		return len ? NULL : &empty;
+	if (text[at - 1] == '#' || begins_with(text + at - 1, len - at + 1, "//") ||
+	    begins_with(text + at - 1, len - at + 1, "/*"))
+		return &comment;
+	if (memchr("]}", text[at - 1], 2) && last_before(text, at - 1) == ',')
+		return &comma;
+	return saved_sign_in(text + from, (len - at > 3 ? at + 3 : len) - from);
 }

@@ -30,7 +30,10 @@ struct saved_sign {
 
 /* The first sign in @text that a person cannot tell from ASCII, or cannot see; or NULL. */
 const struct saved_sign *saved_sign_in(const char *text, size_t len);
-/* The sign that ends or begins at byte @at, where a parser has stopped; or NULL. */
-const struct saved_sign *saved_sign_at(const char *text, size_t len, size_t at);
+/*
+ * What a JSON parser has met that stopped behind byte @at: such a sign, a comment, a last comma, or
+ * an empty text. NULL: something else.
+ */
+const struct saved_sign *saved_json_fault(const char *text, size_t len, size_t at);
 
 #endif

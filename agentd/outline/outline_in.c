@@ -517,7 +517,7 @@ int outline_in(const char *text, size_t len, struct model **ret, struct err *ret
 		return err_set(ret_err, -EINVAL, "outline: longer than %d bytes",
 			       OUTLINE_BYTES_MAX);
 	root = json_loadb(text, len, JSON_REJECT_DUPLICATES, &je);
-	sign = root ? NULL : saved_sign_at(text, len, (size_t)je.position);
+	sign = root ? NULL : saved_json_fault(text, len, (size_t)je.position);
 	if (sign)
 		return err_set(ret_err, -EINVAL, "outline: line %d, column %d: %s: %s", je.line,
 			       je.column, sign->name, sign->remedy);

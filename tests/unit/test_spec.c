@@ -291,6 +291,9 @@ static void test_signs(void **state)
 	static const char *const rows[][2] = {
 		{ "{\n\u00a0\"name\":\"a\"}", "line 2, column 1: a no-break space" },
 		{ "{\u201cname\u201d:1}", "a curly quote" },
+		{ "// web1\n{}", "JSON has no comments" },
+		{ "{\"name\":\"a\",\n}", "a comma follows the last item" },
+		{ "", "the text is empty" },
 		{ "{\"name\u200b\":\"a\"}", "holds a zero-width space" },
 		{ "{\"name\":\"web\u20131\"}", "\"name\" holds a long dash" },
 	};
