@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import shutil
 
 from clusterkit import REFUSED, Cluster, refusal
 from labkit import Node, domus, wait_for
@@ -37,7 +36,7 @@ def test_check(cluster: Cluster) -> None:
     cluster.ask("fence", "set", "n2", "none")
     (cluster.lab.folder / "srv/gone").mkdir()
     cluster.ask("pool", "create", "gone", "/srv/gone")
-    shutil.rmtree(cluster.lab.folder / "srv/gone")
+    (cluster.lab.folder / "srv/gone").rename(cluster.lab.folder / "srv/away")     # in one step: agents are marking it
     status, said = check(one)
     assert status == ERRORS
     assert "no fence device" in said["warning", "node n2"]
