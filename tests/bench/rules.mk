@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Measurements of whole agents. They say what is; no test depends on them.
-BENCHES += bench-agent bench-ledger bench-state bench-policy bench-storage bench-mapping
-.PHONY: bench-agent bench-ledger bench-state bench-policy bench-storage bench-mapping
+BENCHES += bench-agent bench-ledger bench-state bench-policy bench-storage bench-mapping bench-scale
+.PHONY: bench-agent bench-ledger bench-state bench-policy bench-storage bench-mapping bench-scale
 
 # Not installed. What the benchmarks load the ring, the agents and the ledger with.
 PROGRAMS += domus-bench-order domus-bench-clients domus-bench-engine domus-bench-state domus-bench-policy domus-bench-storage
@@ -44,3 +44,8 @@ bench-mapping:
 
 bench-policy: $(B)/bin/domus-bench-policy
 	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_policy.py
+
+# What grows with the number of guests: RUNS=N at each size.
+bench-scale:
+	+@$(MAKE) --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_scale.py
