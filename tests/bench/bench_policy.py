@@ -28,6 +28,7 @@ BUILD = Path(os.environ.get("BUILD", "build"))
 RUNS = int(os.environ.get("RUNS") or 5)
 LARGE = (5000, 50000, 5000)             # nodes, guests, rules
 WARM = (10000, 100000, 5000)
+NEEDY = (50, 1000, 10)                  # nodes, running guests, needs of each guest
 SIZES = (8, 4, 2, 1)                    # the same by these: how time grows
 INSTANCES = 10                          # with a known optimum, and to be drained
 TITLES = {
@@ -40,6 +41,8 @@ TITLES = {
     "decide.anew_ms": ("  without what was known before", ""),
     "recover.5000_ms": ("one of 5,000 nodes lost: plan", "<= 5"),
     "recover.extra_moves": ("  others who had to move, or stayed down", "0"),
+    "forecast.needs_1000x50_s": ("plan fail: 1,000 guests with ten needs, 50 nodes, balance", "<= 1"),
+    "forecast.longest_decision_ms": ("  the leader's longest decision in it", "<= 1000"),
     "drain.extra_moves": ("100 guests drained, nine tenths full: moves too many", "0"),
     "quality.gap_percent": ("placement: cost above what is possible", "<= 1.5"),
     "quality.bound_per_mille": ("  what is possible: load, all rules kept", ""),
@@ -86,6 +89,13 @@ def measure_warm(figures: Figures) -> None:
     figures.add("recover.extra_moves", "", told["extra"])
 
 
+def measure_forecast(figures: Figures) -> None:
+    """The loss of a node, and the balancing that follows."""
+    told = ask("forecast", *NEEDY)
+    figures.add("forecast.needs_1000x50_s", "s", told["us"] / 1e6)
+    figures.add_ms("forecast.longest_decision_ms", told["longest_us"] / 1e6)
+
+
 def measure_quality(figures: Figures) -> None:
     """Each of the instances once: they are the same in all runs."""
     for seed in range(1, INSTANCES + 1):
@@ -123,6 +133,7 @@ def main() -> int:
     for _ in range(RUNS):
         measure_scratch(figures)
         measure_warm(figures)
+        measure_forecast(figures)
     measure_quality(figures)
     for _ in range(min(RUNS, 3)):       # a quarter of a minute each
         measure_pacemaker(figures)

@@ -8,10 +8,13 @@
  *	domus-bench-policy recover NODES GUESTS RULES	the loss of one node, some hundred times
  *	domus-bench-policy drain NODES GUESTS SEED	a node of a cluster that is nine tenths full
  *	domus-bench-policy quality NODES GUESTS SEED	against what is known to be possible; GUESTS on each node
+ *	domus-bench-policy forecast NODES GUESTS NEEDS	the loss of one node under a balance rule; each guest has NEEDS needs
  *	domus-bench-policy failover NODES GUESTS CIB	one node lost, from nothing; the same cluster is written to the file CIB */
 #include "crowd/crowd.h"
+#include "policy/foretell.h"
 #include "policy/ha.h"
 #include "policy/plan.h"
+#include "policy/text.h"
 
 #include <malloc.h>
 #include <stdlib.h>
@@ -307,6 +310,65 @@ static void failover(uint32_t nodes, uint32_t guests, const char *path)
 	crowd_free(&c);
 }
 
+/* The linker sends each decision of a forecast through here. */
+__typeof__(ha_step_warm) __real_ha_step_warm, __wrap_ha_step_warm;
+static double longest_decision_us;
+
+void __wrap_ha_step_warm(const struct model *m, const struct ha_conf *conf, struct planner **kept, int64_t at_us, struct ha_out *out)
+{
+	double began = now_us(), took;
+
+	__real_ha_step_warm(m, conf, kept, at_us, out);
+	took = now_us() - began;
+	if (took > longest_decision_us)
+		longest_decision_us = took;
+}
+
+/* The guests are dealt out in turn, and need about half of each resource. */
+static struct model *needy_cluster(uint32_t nodes, uint32_t guests, uint32_t needs)
+{
+	struct model *m = model_new();
+	uint64_t seed = 1;
+
+	m->level = 5;
+	m->index = m->term = m->time_us = 1;
+	for (uint32_t id = 1; id <= nodes; id++) {
+		struct node *n = crowd_node(m, id, 131072, 32);
+
+		STRCPY(n->fence_agent, "fence_any");
+		n->last_term = m->term;
+		vec_push(&m->members, (struct model_member){ id, n->incarnation });
+		vec_push(&m->ring, id);
+		for (uint32_t k = 0; k < needs; k++)
+			crowd_number(&n->facts, SAY("res", NUM(k)), 10 * guests / nodes);
+	}
+	for (uint32_t i = 0; i < guests; i++) {
+		struct guest *g = crowd_guest(m, SAY("g", NUM(i)), 1024u << crowd_random(&seed, 3), 1 + i % nodes);
+
+		for (uint32_t k = 0; k < needs; k++)
+			crowd_need(g, SAY("res", NUM(k)), 1 + (uint32_t)crowd_random(&seed, 9));
+	}
+	vec_add(&m->policies)->text = mem_strdup("balance when spread > 5% for 10s, at most 2 moves at once\n");
+	if (model_take_rules(m) < 0)
+		exit(1);
+	return m;
+}
+
+static void forecast(uint32_t nodes, uint32_t guests, const char *needs)
+{
+	struct model *m = needy_cluster(nodes, guests, (uint32_t)atoi(needs));
+	const struct whatif loss = { .lost = (const uint32_t[]){ 1 }, .n_lost = 1 };
+	double began = now_us();
+	struct foretold f;
+	struct err err;
+
+	if (foretell(m, &ha_conf_default, m->time_us, &loss, NULL, &f, &err) < 0 || f.refused || f.steps.n <= guests / nodes)
+		exit(1);
+	printf("{\"us\": %.2f, \"longest_us\": %.2f, \"steps\": %zu}\n", now_us() - began, longest_decision_us, f.steps.n);
+	foretold_free(&f);
+	model_free(m);
+}
+
 int main(int argc, char **argv)
 {
 	static const struct {
@@ -314,7 +376,7 @@ int main(int argc, char **argv)
 		void (*run)(uint32_t nodes, uint32_t guests, const char *more);
 	} what[] = {
 		{ "scratch", scratch }, { "one", one }, { "decide", decisions }, { "recover", recover }, { "drain", drain }, { "quality", quality },
-		{ "failover", failover },
+		{ "failover", failover }, { "forecast", forecast },
 	};
 
 	for (size_t i = 0; argc == 5 && i < ARRAY_SIZE(what); i++)
