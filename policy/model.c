@@ -3,6 +3,7 @@
 #include "model.h"
 
 #include "policy/lang/lang.h"
+#include "policy/lookup.h"
 #include "policy/records.h"
 
 #include <stdlib.h>
@@ -154,6 +155,7 @@ struct model *model_new(void)
 	m->volumes = map_new(volume_free);
 	m->operations = map_new(free);
 	m->next_event = 1;
+	lookup_rebuild(m);
 	return m;
 }
 
@@ -175,6 +177,7 @@ void model_free(struct model *m)
 	if (!m)
 		return;
 	rules_free(m->rules);
+	lookup_free(m->lookup);
 	map_free(m->guests);
 	map_free(m->nodes);
 	map_free(m->pools);
@@ -213,6 +216,8 @@ struct model *model_copy(const struct model *m)
 		copy_map(f, *(struct map *const *)((const char *)m + f->offset), *(struct map **)((char *)fresh + f->offset));
 		memcpy((char *)copy + f->offset, (char *)fresh + f->offset, sizeof(struct map *));
 	}
+	copy->lookup = fresh->lookup;
+	lookup_rebuild(copy);
 	free(fresh);
 	model_take_rules(copy);
 	return copy;
@@ -344,21 +349,20 @@ enum volume_access volume_access_by(const volume_users *users, bool shared)
 	return shared ? VOLUME_SHARED : VOLUME_PRIVATE;
 }
 
-static volume_users users_of(const struct model *m, const char *pool, const char *name)
+volume_users model_volume_users(const struct model *m, const char *pool, const char *name)
 {
 	volume_users users = { 0 };
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(m->guests, &it)))
-		if (guest_has_volume(g, pool, name))
-			vec_push(&users, g);
+	while ((g = lookup_next_user(m, pool, name, &it)))
+		vec_push(&users, g);
 	return users;
 }
 
 const struct guest *model_volume_user(const struct model *m, const char *pool, const char *name)
 {
-	volume_users users = users_of(m, pool, name);
+	volume_users users = model_volume_users(m, pool, name);
 	const struct guest *user = volume_user(&users);
 
 	vec_free(&users);
@@ -368,44 +372,11 @@ const struct guest *model_volume_user(const struct model *m, const char *pool, c
 enum volume_access model_volume_access(const struct model *m, const char *pool, const char *name)
 {
 	const struct volume *v = model_volume(m, pool, name);
-	volume_users users = users_of(m, pool, name);
+	volume_users users = model_volume_users(m, pool, name);
 	enum volume_access access = volume_access_by(&users, v && v->shared);
 
 	vec_free(&users);
 	return access;
-}
-
-static void free_users(void *value)
-{
-	volume_users *users = value;
-
-	vec_free(users);
-	free(users);
-}
-
-static void add_user(struct map *all, const struct guest_volume *v, const struct guest *g)
-{
-	char key[VOLUME_KEY_SIZE];
-	volume_users *users;
-
-	volume_key(v->pool, v->name, key);
-	users = map_get(all, key);
-	if (!users)
-		map_put(all, key, users = mem_new(volume_users));
-	vec_push(users, g);
-}
-
-struct map *model_volume_users(const struct model *m)
-{
-	struct map *all = map_new(free_users);
-	struct map_iter it = { 0 };
-	const struct guest_volume *v;
-	const struct guest *g;
-
-	while ((g = map_next(m->guests, &it)))
-		vec_each(v, &g->volumes)
-			add_user(all, v, g);
-	return all;
 }
 
 int64_t guest_placed_us(const struct guest *g)
@@ -424,7 +395,7 @@ uint64_t model_memory_used(const struct model *m, uint32_t node)
 	struct map_iter it = { 0 };
 	uint64_t used = 0;
 
-	while (node && (g = map_next(m->guests, &it)))
+	while (node && (g = map_next(m->lookup->awake, &it)))
 		if (g->owner.node == node || guest_coming_to(g) == node)
 			used += g->memory_mib;
 	return used;
@@ -458,12 +429,8 @@ const struct volume *model_busy_volume(const struct model *m, const struct guest
 const struct volume *model_thin_copy(const struct model *m, const struct volume *v)
 {
 	struct map_iter it = { 0 };
-	const struct volume *copy;
 
-	while ((copy = map_next(m->volumes, &it)))
-		if (!strcmp(copy->base, v->name) && !strcmp(copy->pool, v->pool))
-			return copy;
-	return NULL;
+	return lookup_next_copy(m, v, &it);
 }
 
 const struct snapshot *volume_snapshot(const struct volume *v, const char *name)

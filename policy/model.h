@@ -146,7 +146,7 @@ struct guest {
 	char name[MODEL_NAME_MAX];
 	struct id uuid;
 	uint64_t revision;		/* index of the last change */
-	char *spec;			/* the specification: opaque here, canonical JSON */
+	char *spec;			/* the specification: canonical JSON, opaque here but for nic.h */
 	uint32_t memory_mib, vcpus;
 	VEC(struct guest_volume) volumes;
 	VEC(struct need) needs;		/* beside memory and processors; sorted by name */
@@ -486,6 +486,7 @@ struct policy_version {
 #define MODEL_POLICIES_MAX 10			/* kept */
 #define MODEL_POLICY_MAX   (24 * 1024)		/* bytes of a text: it has to fit into one message */
 
+struct lookup;
 struct rules;
 
 struct model {
@@ -508,6 +509,7 @@ struct model {
 	struct map *pools;		/* name -> struct pool */
 	struct map *volumes;		/* "pool/name" -> struct volume */
 	struct map *operations;		/* id -> struct operation */
+	struct lookup *lookup;		/* follows from @guests and @volumes (lookup.h); owned */
 	/*
 	 * The newest last. A VEC whose oldest are forgotten by stepping over them: @skipped stand
 	 * before @v. So what frees or grows it is for events of which none was forgotten, and
@@ -576,11 +578,11 @@ typedef VEC(const struct guest *) volume_users;
 /* The first that has an owner, else the first; NULL: none. */
 const struct guest *volume_user(const volume_users *users);
 enum volume_access volume_access_by(const volume_users *users, bool shared);
-/* The same of one volume; each looks at all guests. */
+/* The same of one volume. */
 const struct guest *model_volume_user(const struct model *m, const char *pool, const char *name);
 enum volume_access model_volume_access(const struct model *m, const char *pool, const char *name);
-/* A volume_users for each volume that has users, by volume_key; for who asks about many. The caller frees the map, and before the model changes. */
-struct map *model_volume_users(const struct model *m);
+/* The caller frees the list. */
+volume_users model_volume_users(const struct model *m, const char *pool, const char *name);
 
 /* Where a migration is on its way to, before the hand-over: one more place of the guest. 0: none */
 uint32_t guest_coming_to(const struct guest *g);

@@ -43,7 +43,7 @@ uint32_t planner_place(struct planner *p, const char *guest, const struct place_
 
 /* A guest's company: the guest itself first, then all guests that have a node and must be on one node with it. The caller frees @ret. */
 typedef VEC(const struct guest *) guest_company;
-void planner_company(const struct planner *p, const char *guest, guest_company *ret);
+void planner_company(struct planner *p, const char *guest, guest_company *ret);
 /* As planner_place, for the whole company. */
 uint32_t planner_place_company(struct planner *p, const char *guest, const struct place_wish *wish, char *ret_why);
 
@@ -62,7 +62,7 @@ size_t planner_mark(const struct planner *p);
 void planner_back(struct planner *p, size_t mark);
 
 /* Whether one that must be on one node with it is on another one, or on its way there: then it has to follow. */
-bool planner_is_left(const struct planner *p, const char *guest);
+bool planner_is_left(struct planner *p, const char *guest);
 
 /*
  * Which hard rule forbids a guest to be where it is, for people: rules and facts change while guests run. NULL: none does, or its node takes no guests

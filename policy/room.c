@@ -2,6 +2,8 @@
  * Room on one node. */
 #include "policy/room.h"
 
+#include "policy/lookup.h"
+
 #include <string.h>
 
 void room_rules_of(const struct rules *r, room_rules *ret)
@@ -70,7 +72,7 @@ uint64_t room_overhead_at(const struct model *m, uint32_t node)
 	const struct guest *g;
 	uint64_t mib = 0;
 
-	while (node && (g = map_next(m->guests, &it)))
+	while (node && (g = map_next(m->lookup->awake, &it)))
 		if (g->owner.node == node || guest_coming_to(g) == node)
 			mib += room_overhead(m, g);
 	return mib;
@@ -105,7 +107,7 @@ bool room_for(const struct model *m, const struct node *n, const struct guest *g
 	bool room;
 
 	vec_push(&there, g);
-	while ((other = map_next(m->guests, &it)))
+	while ((other = map_next(m->lookup->awake, &it)))
 		if (other->owner.node == n->id || guest_coming_to(other) == n->id)
 			vec_push(&there, other);
 	room_rules_of(m->rules, &rules);

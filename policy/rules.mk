@@ -24,6 +24,8 @@ arena.adapters := %
 $(foreach t,model model_json apply apply_change guest_states node_states ha_exit lost_node ha_move sets planner plan capacity ha ha_rules ha_served ha_ruled \
 	device away sites misses ha_company ha_limits ha_room ha_shutdown foretell pool_lock, \
 	$(eval test_$t.may := arena crowd))
+policy.units += nic
+test_nic.may := arena hypervisor
 
 # Models of any size, and rules for them.
 ROOMS += crowd

@@ -445,6 +445,8 @@ Besides: *uuid*, *cpu*, *vnc*; *mac* of a network card, *readonly* of a disk; *o
 *restart_window_s*: how often the guest is restarted on one node within this time, before another node is tried (3 in 600 s); *resources*: what it
 needs of things that nodes have a fact of that name for, such as {"gpu": 1}; *guest_agent*: see *READINESS*. Whatever is not known is refused by name.
 
+A *mac* that another guest has on the same bridge is refused. Guests that share one from an earlier version keep it, and *domus check* names them.
+
 # READINESS
 
 A guest runs long before what it is there for does. With *"guest_agent": true* in its specification it has a port by which it says itself that it is *ready*, so

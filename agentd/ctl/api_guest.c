@@ -5,6 +5,8 @@
 #include "base/mem.h"
 #include "hypervisor/spec.h"
 #include "policy/apply.h"
+#include "policy/lookup.h"
+#include "policy/nic.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -59,7 +61,6 @@ static int settle_uuid(struct api *api, struct guest_spec *spec, struct err *ret
 {
 	const struct model *m = engine_model(api->engine);
 	const struct guest *old = model_guest(m, spec->name), *g;
-	struct map_iter it = { 0 };
 
 	if (id_is_none(&spec->uuid))
 		spec->uuid = old ? old->uuid : id_random(&api->env);
@@ -67,10 +68,10 @@ static int settle_uuid(struct api *api, struct guest_spec *spec, struct err *ret
 		return err_set(ret_err, -EINVAL,
 			       "%s: a guest's uuid cannot be changed: leave \"uuid\" out",
 			       spec->name);
-	while ((g = map_next(m->guests, &it)))
-		if (g != old && id_equal(&g->uuid, &spec->uuid))
-			return err_set(ret_err, -EEXIST, "%s: its uuid is that of %s: give another",
-				       spec->name, g->name);
+	g = lookup_uuid(m, &spec->uuid, spec->name);
+	if (g)
+		return err_set(ret_err, -EEXIST, "%s: its uuid is that of %s: give another",
+			       spec->name, g->name);
 	return 0;
 }
 
@@ -99,6 +100,12 @@ void api_guest_define(void *ctx, struct call *call)
 	STRCPY(call->params.name, spec->name);
 	c = api_command(api, call, CMD_GUEST_DEFINE);
 	c.guest = guest_of_spec(spec);
+	/* Apply checks this too, but only from level 5 on. */
+	if (nic_check(engine_model(api->engine), c.guest, &err) < 0) {
+		command_free(&c);
+		call_fail_err(call, &err);
+		return;
+	}
 	api_order(api, call, &c);
 }
 

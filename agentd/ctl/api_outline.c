@@ -9,7 +9,10 @@ void api_outline(void *ctx, struct call *call)
 	struct api *api = ctx;
 	_cleanup_(buf_free) struct buf text = { 0 };
 
-	outline_out(engine_model(api->engine), &text);
+	if (call->params.brief)
+		outline_brief_out(engine_model(api->engine), call->params.guest, &text);
+	else
+		outline_out(engine_model(api->engine), &text);
 	jsonw_raw(call_result(call), buf_cstr(&text));
 	call_answer(call);
 }

@@ -340,17 +340,18 @@ static const char *doing(const struct volume *v)
 	return v->task ? op_kind_text(v->task->kind) : v->operation ? "copy" : NULL;
 }
 
-static void volume_json(const struct model *m, const struct volume *v, const volume_users *users, struct jsonw *j)
+static void volume_json(const struct model *m, const struct volume *v, struct jsonw *j)
 {
-	const struct guest *g = volume_user(users);
+	volume_users users = model_volume_users(m, v->pool, v->name);
+	const struct guest *g = volume_user(&users);
 
 	jsonw_object(j);
-	jsonw_kv_str(j, "access", volume_access_text(volume_access_by(users, v->shared != 0)));
+	jsonw_kv_str(j, "access", volume_access_text(volume_access_by(&users, v->shared != 0)));
 	jsonw_kv_str(j, "base", v->base[0] ? v->base : NULL);
 	jsonw_kv_str(j, "doing", doing(v));
 	jsonw_kv_str(j, "format", v->format[0] ? v->format : "raw");
 	jsonw_kv_str(j, "guest", g ? g->name : NULL);
-	users_json(m, v, users, j);
+	users_json(m, v, &users, j);
 	jsonw_kv_u64(j, "per_cent", v->per_cent);
 	jsonw_kv_str(j, "pool", v->pool);
 	jsonw_kv_str(j, "reason", v->reason);
@@ -360,27 +361,51 @@ static void volume_json(const struct model *m, const struct volume *v, const vol
 	jsonw_kv_bool(j, "sparse", v->sparse);
 	jsonw_kv_str(j, "state", volume_state_text(v->state));
 	jsonw_object_end(j);
+	vec_free(&users);
+}
+
+static bool is_asked_for(const struct params *p, const struct volume *v)
+{
+	return v && (!p->pool[0] || !strcmp(v->pool, p->pool)) && (!p->name[0] || !strcmp(v->name, p->name));
+}
+
+static void volumes_of_guest_json(const struct model *m, const struct params *p, struct jsonw *j)
+{
+	const struct guest *g = model_guest(m, p->guest);
+
+	for (size_t i = 0; g && i < g->volumes.n; i++) {
+		const struct volume *v = model_volume(m, g->volumes.v[i].pool, g->volumes.v[i].name);
+
+		if (is_asked_for(p, v))
+			volume_json(m, v, j);
+	}
+}
+
+static void volumes_json(const struct model *m, const struct params *p, struct jsonw *j)
+{
+	struct map_iter it = { 0 };
+	const struct volume *v;
+
+	while ((v = map_next(m->volumes, &it)))
+		if (is_asked_for(p, v))
+			volume_json(m, v, j);
 }
 
 void api_volume_list(void *ctx, struct call *call)
 {
 	struct api *api = ctx;
 	const struct model *m = engine_model(api->engine);
-	struct map *all_users = model_volume_users(m);
+	const struct params *p = &call->params;
+	const struct volume *named = model_volume(m, p->pool, p->name);
 	struct jsonw *j = call_result(call);
-	struct map_iter it = { 0 };
-	const struct volume *v;
 
 	jsonw_array(j);
-	while ((v = map_next(m->volumes, &it))) {
-		char key[VOLUME_KEY_SIZE];
-		const volume_users *users;
-
-		volume_key(v->pool, v->name, key);
-		users = map_get(all_users, key);
-		volume_json(m, v, users ? users : &(volume_users){ 0 }, j);
-	}
+	if (p->guest[0])
+		volumes_of_guest_json(m, p, j);
+	else if (!p->pool[0] || !p->name[0])
+		volumes_json(m, p, j);
+	else if (named)
+		volume_json(m, named, j);
 	jsonw_array_end(j);
-	map_free(all_users);
 	call_answer(call);
 }

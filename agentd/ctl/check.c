@@ -4,6 +4,8 @@
 #include "check_priv.h"
 
 #include "base/mem.h"
+#include "policy/lookup.h"
+#include "policy/nic.h"
 #include "policy/room.h"
 #include "policy/sites.h"
 
@@ -303,6 +305,30 @@ static void check_memory(const struct check_facts *f, findings *ret)
 	}
 }
 
+/* Names each guest beside the first guest that has its address. */
+static void check_macs(const struct check_facts *f, findings *ret)
+{
+	static const struct advice advice = {
+		SEVERITY_WARNING, "while both guests run, each loses packets to the other",
+		"stop one guest, and define it again with another \"mac\", or without that key"
+	};
+	char about[2 * MODEL_NAME_MAX];
+	struct map_iter it = { 0 };
+	const struct guest *g;
+
+	while ((g = map_next(f->model->guests, &it))) {
+		struct nic nic = { 0 };
+
+		snprintf(about, sizeof(about), "guest %s", g->name);
+		while (nic_next(g, &nic)) {
+			const struct guest *first = lookup_nic(f->model, &nic, "");
+
+			if (first != g)
+				finding_add(ret, &advice, about, "guest %s has its MAC address %s on %s too", first->name, nic.mac, nic.bridge);
+		}
+	}
+}
+
 static void check_pools(const struct check_facts *f, findings *ret)
 {
 	static const struct advice advice = {
@@ -337,7 +363,7 @@ static void check_shared(const struct check_facts *f, findings *ret)
 
 static void (*const checks[])(const struct check_facts *, findings *) = {
 	check_current, check_corosync, check_crypto, check_links,  check_ring,
-	check_token,   check_consensus, check_voters, check_joined, check_fence,
+	check_token,   check_consensus, check_voters, check_joined, check_fence, check_macs,
 	check_versions, check_memory, check_pools,	check_shared, check_host,
 	check_programs,
 };

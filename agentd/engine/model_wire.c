@@ -2,6 +2,7 @@
  * The model as bytes: what its rows say (policy/records.c), and what must hold beyond them. */
 #include "engine/model_wire.h"
 
+#include "policy/lookup.h"
 #include "policy/records.h"
 
 void model_wire_out(const struct model *m, struct buf *out)
@@ -33,5 +34,7 @@ bool model_wire_in(struct model *m, enum model_layout layout, struct wire *w)
 	m->next_event = 0;
 	good = layout == MODEL_LEVEL4 ? model_level4_in(m, w)
 				      : record_in(&model_record, m, w) && m->level >= 5;
+	if (good)
+		lookup_rebuild(m);
 	return good && events_are_fine(m) && model_take_rules(m) == 0;
 }

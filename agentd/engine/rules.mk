@@ -12,3 +12,8 @@ test_engine_agree.may := world worldkit
 test_engine_snapshot.may := world worldkit
 test_engine_transfer.may := world worldkit
 test_engine_explore.may := world worldkit explore
+
+# These tests count calls.
+engine.units += scale
+test_scale.may := world worldkit arena crowd outline
+$(B)/unit/test_scale: private override LDFLAGS += -Wl,--wrap=map_next,--wrap=model_apply,--wrap=ha_step_warm,--wrap=exec_sync

@@ -6,6 +6,7 @@
 #include "base/map.h"
 #include "base/vec.h"
 #include "exec/exec.h"
+#include "policy/lookup.h"
 
 typedef VEC(struct ticket) tickets;
 

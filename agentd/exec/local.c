@@ -403,6 +403,6 @@ void local_reconcile(struct exec *x)
 
 	while ((l = map_next(x->locals, &it)))
 		reconcile_local(x, l);
-	while ((g = map_next(x->conf.model->guests, &it2)))
+	while ((g = map_next(x->conf.model->lookup->awake, &it2)))
 		reconcile_missing(x, g);
 }

@@ -111,7 +111,7 @@ static const struct volume *volume_after(const struct job *j, size_t skip)
 	struct map_iter it = { 0 };
 	const struct volume *v;
 
-	while ((v = map_next(j->x->conf.model->volumes, &it)))
+	while ((v = map_next(j->x->conf.model->lookup->busy, &it)))
 		if (v->operation == j->op.id && v->task && v->task->kind == j->op.kind && !skip--)
 			return v;
 	return NULL;

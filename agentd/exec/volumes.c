@@ -192,11 +192,11 @@ bool volumes_is_read(const struct exec *x, const struct volume *v)
 	const struct volume *copy;
 	const struct guest *g;
 
-	while ((g = map_next(x->conf.model->guests, &guests)))
-		if (guest_has_volume(g, v->pool, v->name) && is_of_here(x, g))
+	while ((g = lookup_next_user(x->conf.model, v->pool, v->name, &guests)))
+		if (is_of_here(x, g))
 			return true;
-	while ((copy = map_next(x->conf.model->volumes, &it)))
-		if (!strcmp(copy->base, v->name) && !strcmp(copy->pool, v->pool) && volumes_is_read(x, copy))
+	while ((copy = lookup_next_copy(x->conf.model, v, &it)))
+		if (volumes_is_read(x, copy))
 			return true;
 	return false;
 }

@@ -17,6 +17,8 @@
 #define OUTLINE_GUESTS_MAX 1000000
 
 void outline_out(const struct model *m, struct buf *out);
+/* Leaves out the dormant guests (policy/lookup.h), which change no plan, except the guest named @guest. */
+void outline_brief_out(const struct model *m, const char *guest, struct buf *out);
 /*
  * Hostile until checked. Gives a model in which all agents that are online are members of a term, ready for policy. -EINVAL with the place and the
  * fault in one line.

@@ -8,6 +8,7 @@
 #include "keys.h"
 #include "policy/apply.h"
 #include "policy/lang/lang.h"
+#include "policy/lookup.h"
 #include "policy/text.h"
 
 #include <stdlib.h>
@@ -536,6 +537,7 @@ int outline_in(const char *text, size_t len, struct model **ret, struct err *ret
 		model_free(r.m);
 		return err_set(ret_err, rc, "outline: %s", err.text);
 	}
+	lookup_rebuild(r.m);
 	*ret = r.m;
 	return 0;
 }

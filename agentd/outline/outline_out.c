@@ -4,6 +4,7 @@
 
 #include "base/jsonw.h"
 #include "policy/device.h"
+#include "policy/lookup.h"
 #include "policy/sites.h"
 
 #include <string.h>
@@ -197,7 +198,7 @@ static void node_out(struct jsonw *j, const struct node *n)
 	jsonw_object_end(j);
 }
 
-void outline_out(const struct model *m, struct buf *out)
+static void cluster_out(const struct model *m, const struct map *listed, const struct guest *extra, struct buf *out)
 {
 	struct jsonw j = jsonw_begin(out);
 	struct map_iter guests = { 0 }, nodes = { 0 };
@@ -211,8 +212,10 @@ void outline_out(const struct model *m, struct buf *out)
 	jsonw_kv_str(&j, "format", "domus-outline");
 	jsonw_key(&j, "guests");
 	jsonw_array(&j);
-	while ((g = map_next(m->guests, &guests)))
+	while ((g = map_next(listed, &guests)))
 		guest_out(&j, m, g);
+	if (extra)
+		guest_out(&j, m, extra);
 	jsonw_array_end(&j);
 	jsonw_kv_u64(&j, "index", m->index);
 	if (m->level >= 5)	/* so that older programs read what they can judge */
@@ -228,4 +231,16 @@ void outline_out(const struct model *m, struct buf *out)
 	jsonw_kv_i64(&j, "time_us", m->time_us);
 	jsonw_kv_u64(&j, "version", 1);
 	jsonw_object_end(&j);
+}
+
+void outline_out(const struct model *m, struct buf *out)
+{
+	cluster_out(m, m->guests, NULL, out);
+}
+
+void outline_brief_out(const struct model *m, const char *guest, struct buf *out)
+{
+	const struct guest *g = model_guest(m, guest);
+
+	cluster_out(m, m->lookup->awake, g && guest_is_dormant(g) ? g : NULL, out);
 }

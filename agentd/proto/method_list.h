@@ -32,7 +32,10 @@ METHOD(REQUEST, request_outcome, "request", READ,
        "what became of an order: {outcome:\"applied\", index}, {outcome:\"not-seen\"}, or the "
        "refusal that it met",
        NEEDS(TEXT, id))
-METHOD(OUTLINE, outline, "outline", READ, "all that planning needs, without secrets")
+METHOD(OUTLINE, outline, "outline", READ,
+       "all that planning needs, without secrets; brief: without the guests that are stopped and "
+       "are to stay so, except `guest`",
+       MAY(BOOL, brief), MAY(NAME, guest))
 METHOD(ARM, arm, "arm", OPERATE, "policy fences, recovers and moves by itself again")
 METHOD(DISARM, disarm, "disarm", OPERATE, "policy keeps its hands off until `arm`")
 
@@ -97,7 +100,9 @@ METHOD(POOL_CREATE, pool_create, "pool.create", ROOT, "the node that is asked mu
 METHOD(POOL_DELETE, pool_delete, "pool.delete", OPERATE, "no volume and no guest may be of it",
        NEEDS(NAME, name))
 
-METHOD(VOLUME_LIST, volume_list, "volume.list", READ, "[VOLUME]")
+METHOD(VOLUME_LIST, volume_list, "volume.list", READ,
+       "[VOLUME]; only those of that pool, name and guest, where given", POOL, MAY(NAME, name),
+       MAY(NAME, guest))
 METHOD(VOLUME_CREATE, volume_create, "volume.create", OPERATE,
        "size in bytes; format: raw or qcow2; shared: for several guests at a time; ready when "
        "volume.list says so",

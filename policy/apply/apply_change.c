@@ -99,9 +99,11 @@ static void renamed(struct model *m, struct volume *v, const struct volume_task 
 		moved->shared = m->index;	/* nodes may have seen a later epoch of another one of that name */
 	memset(&v->snapshots, 0, sizeof(v->snapshots));
 	volume_key(v->pool, v->name, key);
+	lookup_remove_volume(m, v);
 	map_remove(m->volumes, key);
 	volume_key(moved->pool, moved->name, key);
 	map_put(m->volumes, key, moved);
+	lookup_add_volume(m, moved);
 }
 
 static void kept(struct model *m, struct volume *v, const struct volume_task *t)
@@ -252,6 +254,7 @@ static int change_all(struct model *m, const volumes *all, const struct change *
 	vec_each(v, all) {
 		(*v)->task = task_of(k, c);
 		(*v)->operation = all->v[0]->operation;
+		lookup_update_volume(m, *v);
 		(*v)->revision = m->index;
 		(*v)->reason[0] = '\0';
 		if (m->level >= 5 && c->reason[0])

@@ -2,21 +2,20 @@
  * People define and undefine guests. */
 #include "apply_priv.h"
 
+#include "policy/nic.h"
+
 #include <stdlib.h>
 #include <string.h>
 
 static int check_uuid(const struct model *m, const struct guest *def, struct err *ret_err)
 {
-	struct map_iter it = { 0 };
-	const struct guest *g;
+	const struct guest *g = lookup_uuid(m, &def->uuid, def->name);
 
 	if (id_is_none(&def->uuid))
 		return err_set(ret_err, -EINVAL, "define %s: it has no uuid", def->name);
-	while ((g = map_next(m->guests, &it)))
-		if (id_equal(&g->uuid, &def->uuid) && strcmp(g->name, def->name) != 0)
-			return err_set(ret_err, -EEXIST,
-				       "define %s: guest %s has this uuid already", def->name,
-				       g->name);
+	if (g)
+		return err_set(ret_err, -EEXIST, "define %s: guest %s has this uuid already",
+			       def->name, g->name);
 	return 0;
 }
 
@@ -29,15 +28,10 @@ static const struct guest *other_user(const struct model *m, const struct guest 
 {
 	struct map_iter it = { 0 };
 	const struct guest *g;
-	const struct guest_volume *v;
 
-	while ((g = map_next(m->guests, &it))) {
-		if (!strcmp(g->name, but->name))
-			continue;
-		vec_each(v, &g->volumes)
-			if (!strcmp(v->pool, wanted->pool) && !strcmp(v->name, wanted->name))
-				return g;
-	}
+	while ((g = lookup_next_user(m, wanted->pool, wanted->name, &it)))
+		if (strcmp(g->name, but->name))
+			return g;
 	return NULL;
 }
 
@@ -102,6 +96,8 @@ static int check_definition(const struct model *m, const struct guest *def, stru
 		rc = check_replaced(model_guest(m, def->name), def, ret_err);
 	for (size_t i = 0; rc == 0 && i < def->volumes.n; i++)
 		rc = check_volume(m, def, i, ret_err);
+	if (rc == 0 && m->level >= 5)
+		rc = nic_check(m, def, ret_err);
 	return rc;
 }
 
@@ -141,12 +137,15 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 	if (rc < 0)
 		return rc;
 	g = model_guest(m, c->guest->name);
-	if (!g) {
+	if (g) {
+		lookup_remove_guest(m, g);
+	} else {
 		g = mem_new(struct guest);
 		STRCPY(g->name, c->guest->name);
 		map_put(m->guests, g->name, g);
 	}
 	take_definition(g, c->guest);
+	lookup_add_guest(m, g);
 	guest_note(m, g, apply_signed(m, c, "defined").text);
 	return 0;
 }
@@ -161,6 +160,7 @@ int apply_guest_undefine(struct model *m, const struct command *c, struct err *r
 		return err_set(ret_err, -EBUSY, "undefine %s: it is %s: stop it first", g->name,
 			       guest_state_text(g->state));
 	event_add(m, g->name, apply_signed(m, c, "undefined").text);
+	lookup_remove_guest(m, g);
 	map_remove(m->guests, c->name);
 	return 0;
 }

@@ -27,6 +27,7 @@ struct line apply_wanted(const struct command *c, const char *what);
 /* The handlers: apply_guest_define and so on, one for each row of command_list.h. */
 #define COMMAND(kind, handler, ...) apply_fn apply_##handler;
 #include "policy/command_list.h"
+#include "policy/lookup.h"
 #undef COMMAND
 
 /* What an operation on a guest has come to. It still stands in the model when this is called. */

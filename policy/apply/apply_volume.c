@@ -14,6 +14,7 @@ static void volume_set_state(struct model *m, struct volume *v, enum volume_stat
 {
 	v->was_failed = v->state == VOLUME_FAILED;
 	v->state = next;
+	lookup_update_volume(m, v);
 	v->revision = m->index;
 	STRCPY(v->reason, next == VOLUME_FAILED ? why : "");
 	event_add(m, v->name,
@@ -32,6 +33,7 @@ void volume_rest(struct model *m, struct volume *v)
 {
 	mem_freep(&v->task);
 	v->operation = 0;
+	lookup_update_volume(m, v);
 	v->per_cent = 0;
 	v->revision = m->index;
 }
@@ -73,6 +75,7 @@ struct operation *volume_operation(struct model *m, struct volume *v, enum op_ki
 	STRCPY(op->pool, v->pool);
 	STRCPY(op->volume, v->name);
 	v->operation = op->id;
+	lookup_update_volume(m, v);
 	v->revision = m->index;
 	return op;
 }
@@ -88,8 +91,10 @@ static int volume_order(struct model *m, struct volume *v, enum op_kind kind, st
 			       v->name);
 	at = node_life(n);
 	volume_operation(m, v, kind, &at);
-	if (from)
+	if (from) {
 		from->operation = v->operation;
+		lookup_update_volume(m, from);
+	}
 	return 0;
 }
 
@@ -258,6 +263,7 @@ static void volume_add(struct model *m, struct volume *v, enum volume_state stat
 
 	volume_key(v->pool, v->name, key);
 	map_put(m->volumes, key, v);
+	lookup_add_volume(m, v);
 	volume_set_state(m, v, state, why);
 }
 
@@ -411,6 +417,7 @@ static void volume_remove(struct model *m, const struct volume *v, const char *h
 
 	event_add(m, v->name, SAY("volume ", v->pool, "/", v->name, how));
 	volume_key(v->pool, v->name, key);
+	lookup_remove_volume(m, v);
 	map_remove(m->volumes, key);
 }
 
@@ -473,7 +480,7 @@ static volume_list worked_at(const struct model *m, uint64_t operation)
 	struct map_iter it = { 0 };
 	struct volume *v;
 
-	while ((v = map_next(m->volumes, &it)))
+	while ((v = map_next(m->lookup->busy, &it)))
 		if (v->operation == operation)
 			vec_push(&all, v);
 	return all;
@@ -524,8 +531,10 @@ static int cancel_snapshot(struct model *m, const struct volume *v, struct err *
 	volume_done(m, op, &(struct command){ .text = "given up by a person" });
 	op = volume_operation(m, all.v[0], OP_SNAPSHOT_DELETE, &(struct owner){ was.node, was.incarnation, was.epoch });
 	STRCPY(op->guest, was.guest);
-	vec_each(at, &all)
+	vec_each(at, &all) {
 		(*at)->operation = op->id;
+		lookup_update_volume(m, *at);
+	}
 	vec_free(&all);
 	return 0;
 }
@@ -577,6 +586,7 @@ void volume_done(struct model *m, const struct operation *op, const struct comma
 	operation_remove(m, was.id);
 	vec_each(at, &all) {
 		(*at)->operation = 0;
+		lookup_update_volume(m, *at);
 		(*at)->revision = m->index;
 		if (was.kind != OP_VOLUME_CREATE && was.kind != OP_VOLUME_DELETE)
 			change_done(m, *at, c);

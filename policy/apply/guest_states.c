@@ -2,6 +2,7 @@
  * A guest's states: what may happen in each, and what follows. */
 #include "guest_states.h"
 
+#include "policy/lookup.h"
 #include "policy/shutdown.h"
 
 static const char *const guest_event_names[GUEST_EVENT_MAX] = {
@@ -198,6 +199,7 @@ static void guest_set_state(struct model *m, struct guest *g, enum guest_state n
 	else
 		guest_note(m, g, SAY(guest_state_text(next), ": ", why));
 	g->state = next;
+	lookup_update_guest(m, g);
 	if (next == GUEST_RUNNING)
 		g->ran = true;
 	if (next == GUEST_RUNNING && g->home == g->owner.node)

@@ -4,6 +4,7 @@
 
 #include "lost_node.h"
 #include "guest_states.h"
+#include "policy/lookup.h"
 
 static const char *const node_event_names[NODE_EVENT_MAX] = {
 	[NODE_EV_HERE] = "here",
@@ -55,7 +56,7 @@ bool node_owns_any(const struct model *m, const struct node *n)
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(m->guests, &it)))
+	while ((g = map_next(m->lookup->awake, &it)))
 		if (node_owns(n, g))
 			return true;
 	return false;
@@ -208,7 +209,7 @@ static bool anything_at(const struct model *m, const struct node *n)
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(m->guests, &it)))
+	while ((g = map_next(m->lookup->awake, &it)))
 		if (guest_is_tied_to(g, n->id))
 			return true;
 	return n->fence_operation || pool_locked_by(m, n);

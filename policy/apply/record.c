@@ -2,6 +2,8 @@
  * Events, reasons, failures and operations: adding, and forgetting the oldest. */
 #include "record.h"
 
+#include "policy/lookup.h"
+
 #include <string.h>
 
 #define FAILURES_MAX 32 /* of each node: more than a specification's restart_max */
@@ -16,6 +18,7 @@ void guest_note(struct model *m, struct guest *g, const char *text)
 	vec_push(&g->reasons, r);
 	event_add(m, g->name, r.text);
 	g->revision = m->index;
+	lookup_update_guest(m, g); /* each change of a wish is noted */
 }
 
 void node_note(struct model *m, struct node *n, const char *text)

@@ -111,7 +111,7 @@ static bool any_lost(const struct ha_round *r)
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(r->m->guests, &it)))
+	while ((g = map_next(r->m->lookup->unsettled, &it)))
 		if (g->state == GUEST_LOST)
 			return true;
 	return false;

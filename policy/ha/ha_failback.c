@@ -90,7 +90,7 @@ bool ha_fail_back(struct ha_round *r)
 
 	if (!rules_first(r->m->rules, RULE_FAILBACK))
 		return false;
-	while ((g = map_next(r->m->guests, &it))) {
+	while ((g = map_next(r->m->lookup->awake, &it))) {
 		const struct rule *rule = ha_may_move(r, g) ? rule_for(r->m->rules, g) : NULL;
 
 		vec_each(miss, &g->misses)

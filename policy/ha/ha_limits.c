@@ -23,7 +23,7 @@ static const struct ha_moves *moves_of(struct ha_round *r)
 		return &r->moves;
 	r->moves.counted = true;
 	r->moves.limits = move_limits(r->m->rules);
-	while ((g = map_next(r->m->guests, &it)))
+	while ((g = map_next(r->m->lookup->unsettled, &it)))
 		if (g->state == GUEST_MIGRATING)
 			count(&r->moves, g->move.from, g->move.phase == MOVE_ACTIVATING ? g->owner.node : g->move.target.node, g->move.drain);
 	return &r->moves;

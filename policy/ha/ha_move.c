@@ -253,7 +253,7 @@ void ha_look_when_rested(struct ha_round *r)
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(r->m->guests, &it)))
+	while ((g = map_next(r->m->lookup->awake, &it)))
 		if (g->last_move.index)
 			ha_look_again_at(r, g->last_move.time_us + PLAN_REST_US);
 }

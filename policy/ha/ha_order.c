@@ -15,7 +15,7 @@ static const struct guest *laggard(const struct ha_round *r, const struct rule *
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(r->m->guests, &it)))
+	while ((g = map_next(r->m->lookup->awake, &it)))
 		if (g != but && set_holds(rule->guests, g) && !plan_is_so_far(r->m, g, rule->until))
 			return g;
 	return NULL;
@@ -55,7 +55,7 @@ static bool is_needed(const struct ha_round *r, const struct rule *rule, const s
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(r->m->guests, &it)))
+	while ((g = map_next(r->m->lookup->awake, &it)))
 		if (g != but && !is_down(g) && g->state != GUEST_LOST && set_holds(rule->after, g) && ha_is_to_stop(r, g))
 			return true;
 	return false;

@@ -171,7 +171,7 @@ static void look_again_for_room(struct ha_round *r)
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(r->m->guests, &it)))
+	while ((g = map_next(r->m->lookup->awake, &it)))
 		if (g->move_failures)
 			ha_look_again_at(r, plan_tried_again_us(g));
 }

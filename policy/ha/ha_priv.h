@@ -6,6 +6,7 @@
 #include "policy/apply/node_states.h"
 #include "policy/ha.h"
 #include "policy/limits.h"
+#include "policy/lookup.h"
 #include "policy/plan.h"
 #include "policy/text.h"
 

@@ -123,7 +123,7 @@ void ha_volumes_repeat(struct ha_round *r)
 	const struct volume *v;
 	struct command *c;
 
-	while ((v = map_next(r->m->volumes, &it))) {
+	while ((v = map_next(r->m->lookup->busy, &it))) {
 		bool goes_on = volume_can_go_on(r->m, v);
 
 		if (!goes_on && (v->operation || !again[v->state] || !volume_worker(r->m, v)))

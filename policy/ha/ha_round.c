@@ -104,10 +104,13 @@ bool ha_fenced_now(const struct ha_round *r, uint32_t node)
 
 void ha_each_guest(struct ha_round *r, enum guest_state state, ha_guest_fn *fn)
 {
+	/* A guest that runs as it should needs an order only when its node gives guests away. */
+	bool settled_too = state == GUEST_RUNNING && (r->empties || r->shuts_down);
+	const struct map *guests = settled_too ? r->m->lookup->awake : r->m->lookup->unsettled;
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(r->m->guests, &it)))
+	while ((g = map_next(guests, &it)))
 		if (g->state == state && !ha_fenced_now(r, g->owner.node))
 			fn(r, g);
 }

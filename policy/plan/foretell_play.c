@@ -3,6 +3,7 @@
 #include "foretell_priv.h"
 
 #include "policy/limits.h"
+#include "policy/lookup.h"
 #include "policy/rule.h"
 #include "policy/text.h"
 
@@ -159,7 +160,7 @@ static void expect_ready(struct play *p)
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while (p->m->rules && (g = map_next(p->m->guests, &it))) {
+	while (p->m->rules && (g = map_next(p->m->lookup->awake, &it))) {
 		struct due due = { .at_us = p->now_us + p->times->boot_us };
 
 		if (g->state != GUEST_RUNNING || g->ready || !g->guest_agent || is_due(p, 0, g->name) || !matters_when_ready(p, g))
@@ -322,7 +323,7 @@ static bool at_rest(const struct play *p)
 
 	if (p->due.n || map_count(p->m->operations))
 		return false;
-	while ((g = map_next(p->m->guests, &it)))
+	while ((g = map_next(p->m->lookup->unsettled, &it)))
 		if (g->state == GUEST_MIGRATING || g->wants_move)
 			return false;
 	return true;
@@ -353,7 +354,7 @@ static int64_t patience(const struct model *m)
 		vec_each(r, &m->rules->v)
 			if (waits[r->kind] && r->seconds > longest)
 				longest = r->seconds;
-	while ((g = map_next(m->guests, &it)))
+	while ((g = map_next(m->lookup->awake, &it)))
 		if (g->failures.n && g->restart_window_s > longest)
 			longest = g->restart_window_s;
 	return longest * US_PER_S;

@@ -3,6 +3,7 @@
 #include "planner_priv.h"
 
 #include "policy/apply/node_states.h"
+#include "policy/lookup.h"
 #include "policy/sites.h"
 #include "policy/window.h"
 
@@ -22,11 +23,6 @@ uint32_t planner_number(const struct planner *p, uint32_t node)
 			high = middle;
 	}
 	return low < p->nodes.n && p->nodes.v[low].id == node ? (uint32_t)low : NOWHERE;
-}
-
-struct planner_guest *planner_find(const struct planner *p, const char *guest)
-{
-	return map_get(p->guests, guest);
 }
 
 /* ---- nodes ---- */
@@ -154,6 +150,16 @@ static void add_guest(struct planner *p, const struct guest *record)
 	read_guest(p, g, record);
 }
 
+struct planner_guest *planner_find(struct planner *p, const char *guest)
+{
+	struct planner_guest *g = map_get(p->guests, guest);
+
+	if (g)
+		return g;
+	planner_guest(p, guest);
+	return map_get(p->guests, guest);
+}
+
 /* ---- all of it ---- */
 
 static void read_pools(struct planner *p)
@@ -183,7 +189,8 @@ static void read_model(struct planner *p)
 		planner_node_in(p, i);
 	}
 	p->guests = map_new(free_guest);
-	while ((g = map_next(p->m->guests, &guests)))
+	p->removals = p->m->lookup->removals;
+	while ((g = map_next(p->m->lookup->awake, &guests)))
 		add_guest(p, g);
 }
 
@@ -242,7 +249,7 @@ void planner_freep(struct planner **p)
 void planner_guest(struct planner *p, const char *name)
 {
 	const struct guest *record = model_guest(p->m, name);
-	struct planner_guest *g = planner_find(p, name);
+	struct planner_guest *g = map_get(p->guests, name);
 
 	if (g)
 		forget_guest(p, g);
@@ -315,38 +322,42 @@ static bool follow_nodes(struct planner *p)
 	return true;
 }
 
-/* False: one has gone. That is found out first, since reading a guest looks at the records of its company. */
-static bool follow_guests(struct planner *p)
+static void drop_dormant(struct planner *p)
 {
-	VEC(const struct guest *) changed = { 0 };
-	size_t kept = 0;
-	bool whole;
+	struct map_iter it = { 0 };
+	struct planner_guest *g;
+
+	while ((g = map_next(p->guests, &it))) {
+		if (!guest_is_dormant(g->record))
+			continue;
+		forget_guest(p, g);
+		map_remove(p->guests, g->record->name);
+	}
+}
+
+static void follow_guests(struct planner *p)
+{
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	while ((g = map_next(p->m->guests, &it))) {
-		const struct planner_guest *known = g->revision > p->index ? planner_find(p, g->name) : NULL;
-
-		kept += g->revision <= p->index || (known && known->record == g);
+	while ((g = map_next(p->m->lookup->awake, &it)))
 		if (g->revision > p->index)
-			vec_push(&changed, g);
-	}
-	whole = kept == map_count(p->guests);
-	for (size_t i = 0; whole && i < changed.n; i++)
-		planner_guest(p, changed.v[i]->name);
-	vec_free(&changed);
-	return whole;
+			planner_guest(p, g->name);
+	if (map_count(p->guests) != map_count(p->m->lookup->awake))
+		drop_dormant(p);
 }
 
 void planner_follow(struct planner *p, const struct model *m, int64_t now_us)
 {
-	bool same = p->m == m && !has_other_rules(p, m);
+	bool same = p->m == m && !has_other_rules(p, m) && p->removals == m->lookup->removals;
 
 	p->m = m;
 	p->source = m->rules;
 	p->now = now_us;
 	read_pools(p);
-	if (!same || !follow_nodes(p) || !follow_guests(p))
+	if (same && follow_nodes(p))
+		follow_guests(p);
+	else
 		read_anew(p);
 	p->index = m->index;
 }

@@ -256,7 +256,7 @@ planner_guests planner_company_of(const struct planner *p, struct planner_guest 
 	return who;
 }
 
-void planner_company(const struct planner *p, const char *guest, guest_company *ret)
+void planner_company(struct planner *p, const char *guest, guest_company *ret)
 {
 	planner_guests who = planner_company_of(p, planner_find(p, guest));
 

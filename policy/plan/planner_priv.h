@@ -120,6 +120,7 @@ struct planner {
 	VEC(numbers) rules_of;		/* by set of guests */
 	numbers evacuations;		/* rules of this kind */
 	room_rules overcommits;
+	uint64_t removals;		/* of the model's lookup, when @guests was read */
 	struct map *resources;		/* name -> its number + 1, as a pointer */
 	uint64_t *in_set;		/* a bit for each set of nodes and each node */
 	VEC(struct moved) moved;	/* what was only supposed, the newest last */
@@ -242,6 +243,7 @@ const char *planner_failed_there(const struct rules *rules, const struct guest *
 uint32_t planner_number(const struct planner *p, uint32_t node);	/* of an id; NOWHERE: none */
 /* It is only being evacuated, by a rule: better there than nowhere. */
 bool planner_is_last_resort(const struct planner *p, uint32_t node);
-struct planner_guest *planner_find(const struct planner *p, const char *guest);	/* NULL: none */
+/* The index takes in a dormant guest only here, when a caller names it. */
+struct planner_guest *planner_find(struct planner *p, const char *guest);	/* NULL: none */
 
 #endif

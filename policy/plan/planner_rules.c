@@ -241,7 +241,7 @@ bool planner_left(const struct planner *p, const struct planner_guest *g)
 	return false;
 }
 
-bool planner_is_left(const struct planner *p, const char *guest)
+bool planner_is_left(struct planner *p, const char *guest)
 {
 	return planner_left(p, planner_find(p, guest));
 }

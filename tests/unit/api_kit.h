@@ -8,6 +8,7 @@
 
 #include "base/mem.h"
 #include "ctl/api.h"
+#include "policy/lookup.h"
 #include "proto/methods.h"
 
 #include <stdio.h>
@@ -54,6 +55,7 @@ static inline struct guest *add_guest(struct model *m, const char *name, uint32_
 	vec_push(&g->reasons, r);
 	vec_push(&g->volumes, v);
 	map_put(m->guests, name, g);
+	lookup_add_guest(m, g);
 	return g;
 }
 

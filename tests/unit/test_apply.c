@@ -611,9 +611,11 @@ static void test_who_wanted_what(void **state)
 	move.node = 3;
 	ordered(a, move, "is to migrate to n3, ordered by root on n2");
 	arena_guest(a, "web1")->wants_move = false;
+	lookup_rebuild(a->m);
 	move.node = 0;
 	ordered(a, move, "is to migrate, ordered by root on n2");
 	arena_guest(a, "web1")->wants_move = false;
+	lookup_rebuild(a->m);
 	want.node = 0;
 	want.desired = DESIRED_PAUSED;
 	ordered(a, want, "is to pause, ordered by root on n2");

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/program.h"
 #include "ctl/check.h"
+#include "policy/lookup.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -315,11 +316,31 @@ static void test_memory(void **state)
 	g->memory_mib = 1000;
 	g->owner.node = 2;
 	map_put(f->model->guests, "web1", g);
+	g->state = GUEST_RUNNING;
+	lookup_add_guest(f->model, g);
 	model_node(f->model, 2)->memory_mib = 1100;
 	finds(f, SEVERITY_WARNING, "node n2", "need 1000 MiB and their QEMU up to 116, of 1100 MiB");
 	model_node(f->model, 2)->memory_mib = 1116;
 	check(f);
 	assert_int_equal(f->found.n, 0);
+}
+
+static void test_macs(void **state)
+{
+	static const char *const names[] = { "db1", "web1" };
+	struct fixture *f = *state;
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		struct guest *g = mem_new(struct guest);
+
+		check(f);
+		assert_int_equal(f->found.n, 0);
+		STRCPY(g->name, names[i]);
+		g->spec = mem_strdup("{\"nics\":[{\"bridge\":\"br0\",\"mac\":\"52:54:00:00:00:01\"}]}");
+		map_put(f->model->guests, g->name, g);
+		lookup_add_guest(f->model, g);
+	}
+	finds(f, SEVERITY_WARNING, "guest web1", "guest db1 has its MAC address 52:54:00:00:00:01 on br0");
 }
 
 static void test_versions(void **state)
@@ -382,6 +403,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH(test_all_is_well),
 		WITH(test_programs), WITH(test_severities), WITH(test_ring),	  WITH(test_options),
+		WITH(test_macs),
 		WITH(test_timings),	WITH(test_without_corosync), WITH(test_voters), WITH(test_fencing),
 		WITH(test_versions),	WITH(test_pool_and_host), WITH(test_names), WITH(test_memory), WITH(test_beginning), WITH(test_two_node_left_over),
 	};

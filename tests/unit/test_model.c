@@ -92,6 +92,7 @@ static void give_volume(struct arena *a, const char *guest, const char *volume, 
 	STRCPY(v->pool, "p");
 	STRCPY(v->name, volume);
 	v->readonly = readonly;
+	lookup_rebuild(a->m);
 }
 
 /*

@@ -232,6 +232,12 @@ static void change_node(struct crowd *c, struct planner *p, uint64_t *seed)
 	planner_node(p, n->id);
 }
 
+static void remove_guest(struct model *m, const char *name)
+{
+	lookup_remove_guest(m, model_guest(m, name));
+	map_remove(m->guests, name);
+}
+
 static void change_guest(struct crowd *c, struct planner *p, uint64_t *seed)
 {
 	char name[] = { (char)('a' + crowd_random(seed, 3)), (char)('0' + crowd_random(seed, 6)), '\0' };
@@ -241,7 +247,7 @@ static void change_guest(struct crowd *c, struct planner *p, uint64_t *seed)
 	if (!g)
 		crowd_guest(c->m, name, 5 + (uint32_t)crowd_random(seed, 40), node);
 	else if (crowd_random(seed, 4) == 0)
-		map_remove(c->m->guests, name);
+		remove_guest(c->m, name);
 	else if (crowd_random(seed, 3) == 0)
 		crowd_fact(&g->facts, "tier", crowd_random(seed, 2) ? "gold" : "none");
 	else

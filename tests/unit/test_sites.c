@@ -39,6 +39,7 @@ static struct arena *begin(const uint32_t *sites)
 	assert_int_equal(arena_apply(a, &done), 0);
 	assert_int_equal(arena_define(a, "web1", 128), 0);
 	vec_push(&arena_guest(a, "web1")->volumes, (struct guest_volume){ "p", "v", false });
+	lookup_rebuild(a->m);
 	assert_int_equal(arena_want(a, "web1", DESIRED_RUNNING), 0);
 	arena_decide(a);
 	assert_int_equal(arena_done(a, "web1", OP_START, NULL), 0);

@@ -437,6 +437,45 @@ static void check_operation(struct arena *a, const struct operation *op)
 	     op_kind_text(op->kind), "somebody waits for it");
 }
 
+static bool same_records(const struct map *x, const struct map *y)
+{
+	struct map_iter in_x = { 0 }, in_y = { 0 };
+	const void *record;
+
+	while ((record = map_next(x, &in_x)))
+		if (record != map_next(y, &in_y))
+			return false;
+	return map_count(x) == map_count(y);
+}
+
+static bool same_groups(const struct map *x, const struct map *y)
+{
+	struct map_iter in_x = { 0 }, in_y = { 0 };
+	bool same = map_count(x) == map_count(y);
+	const struct map *group;
+
+	while (same && (group = map_next(x, &in_x)))
+		same = same_records(group, map_next(y, &in_y));
+	return same;
+}
+
+/* A node that has read a snapshot must have the same tables as a node that has applied each command. */
+static void check_lookup(struct arena *a)
+{
+	const struct lookup *kept = a->m->lookup;
+	struct model m = { .guests = a->m->guests, .volumes = a->m->volumes };
+
+	lookup_rebuild(&m);
+	must(a, same_records(kept->awake, m.lookup->awake), "lookup", "it has the awake guests");
+	must(a, same_records(kept->unsettled, m.lookup->unsettled), "lookup", "it has the unsettled guests");
+	must(a, same_records(kept->busy, m.lookup->busy), "lookup", "it has the busy volumes");
+	must(a, same_groups(kept->by_uuid, m.lookup->by_uuid), "lookup", "it has the uuids");
+	must(a, same_groups(kept->by_volume, m.lookup->by_volume), "lookup", "it has the users of volumes");
+	must(a, same_groups(kept->by_nic, m.lookup->by_nic), "lookup", "it has the MAC addresses");
+	must(a, same_groups(kept->by_base, m.lookup->by_base), "lookup", "it has the thin copies");
+	lookup_free(m.lookup);
+}
+
 void arena_check(struct arena *a)
 {
 	struct map_iter guests = { 0 }, operations = { 0 }, nodes = { 0 };
@@ -451,6 +490,7 @@ void arena_check(struct arena *a)
 	while ((n = map_next(a->m->nodes, &nodes)))
 		must(a, !n->fence_operation || model_operation(a->m, n->fence_operation), n->name,
 		     "its fencing is in the model");
+	check_lookup(a);
 }
 
 void arena_rules(struct arena *a, const char *text)

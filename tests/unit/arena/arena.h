@@ -6,6 +6,7 @@
 
 #include "policy/apply.h"
 #include "policy/ha.h"
+#include "policy/lookup.h"
 
 #define ARENA_NODES  4
 #define ARENA_MEMORY 1024 /* MiB of each node */

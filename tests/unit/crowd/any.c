@@ -142,6 +142,7 @@ static void any_guest(struct model *m, uint32_t i, uint64_t *seed)
 	if (maybe(seed))
 		crowd_need(g, "gpu", 1 + (uint32_t)crowd_random(seed, INT32_MAX));
 	some_history(m, g, seed);
+	lookup_add_guest(m, g);
 }
 
 static void any_pool(struct model *m, uint64_t *seed)

@@ -29,6 +29,7 @@ void crowd_seat(struct model *m, struct guest *g, uint32_t node)
 	g->owner = (struct owner){ .node = node };
 	if (node)
 		g->owner.incarnation = model_node(m, node)->incarnation;
+	lookup_update_guest(m, g);
 }
 
 struct guest *crowd_guest(struct model *m, const char *name, uint32_t memory_mib, uint32_t node)

@@ -4,6 +4,7 @@
 #define DOMUS_TESTS_CROWD_H
 
 #include "policy/model.h"
+#include "policy/lookup.h"
 #include "policy/rule.h"
 
 #include <stdio.h>
