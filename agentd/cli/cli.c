@@ -107,7 +107,7 @@ static json_t *with_current(const struct cli *cli, enum method method, json_t *p
 	return params;
 }
 
-int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *ret)
+static int call(struct cli *cli, enum method method, json_t *params, bool optional, struct reply *ret)
 {
 	char verb[64];
 	int r = connect_once(cli);
@@ -120,8 +120,22 @@ int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *
 	}
 	if (client_call(&cli->client, method, params, ret) == REPLY_OK)
 		return 0;
+	if (optional && ret->code == REPLY_BAD_REQUEST) {
+		reply_clear(ret);
+		return call(cli, method, NULL, false, ret);
+	}
 	where(cli, verb, sizeof(verb));
 	return cli_error(cli, reply_exit_code(ret->code), "%s: %s", verb, ret->error);
+}
+
+int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *ret)
+{
+	return call(cli, method, params, false, ret);
+}
+
+int cli_call_filtered(struct cli *cli, enum method method, json_t *filter, struct reply *ret)
+{
+	return call(cli, method, filter, filter != NULL, ret);
 }
 
 int cli_order(struct cli *cli, enum method method, json_t *params, const char *done)

@@ -295,7 +295,7 @@ int volume_run_show(struct cli *cli)
 
 	if (ret)
 		return ret;
-	ret = cli_call(cli, METHOD_VOLUME_LIST, NULL, &r);
+	ret = cli_call_filtered(cli, METHOD_VOLUME_LIST, volume_params(&v), &r);
 	volume = ret ? NULL : volume_find(r.result, &v);
 	if (ret == 0 && !volume)
 		ret = cli_error(cli, 3, "volume show: there is no volume %s/%s: see 'domus volume list'", v.pool, v.name);

@@ -32,10 +32,12 @@ static void wish_clear(struct wish *w)
 
 /* ---- the outline ---- */
 
-static int ask_outline(struct cli *cli, struct buf *ret, struct reply *ret_stamp)
+/* @about: NULL for the whole outline, else as for plan_model_about. */
+static int ask_outline(struct cli *cli, const char *about, struct buf *ret, struct reply *ret_stamp)
 {
 	struct reply r;
-	int rc = cli_call(cli, METHOD_OUTLINE, NULL, &r);
+	json_t *filter = about ? json_pack("{s:b, s:s*}", "brief", 1, "guest", *about ? about : NULL) : NULL;
+	int rc = cli_call_filtered(cli, METHOD_OUTLINE, filter, &r);
 	char *text = rc ? NULL : json_dumps(r.result, JSON_COMPACT);
 
 	if (rc == 0 && r.index)
@@ -59,12 +61,12 @@ static int take_rules(struct cli *cli, struct model *m)
 	return rc ? rc : model_take_rules(m) == 0 ? 0 : EXIT_USAGE;
 }
 
-int plan_model(struct cli *cli, struct model **ret, struct reply *ret_stamp)
+static int read_model(struct cli *cli, const char *about, struct model **ret, struct reply *ret_stamp)
 {
 	_cleanup_(buf_free) struct buf text = { 0 };
 	const char *from = cli->options[OPT_FROM];
 	struct err err;
-	int rc = from ? cli_read_file(cli, from, OUTLINE_BYTES_MAX, &text) : ask_outline(cli, &text, ret_stamp);
+	int rc = from ? cli_read_file(cli, from, OUTLINE_BYTES_MAX, &text) : ask_outline(cli, about, &text, ret_stamp);
 
 	if (rc)
 		return rc;
@@ -75,6 +77,17 @@ int plan_model(struct cli *cli, struct model **ret, struct reply *ret_stamp)
 	if (from)
 		*ret_stamp = (struct reply){ .index = (*ret)->index, .age_ms = -1 };
 	return cli->options[OPT_RULES] ? take_rules(cli, *ret) : 0;
+}
+
+int plan_model(struct cli *cli, struct model **ret, struct reply *ret_stamp)
+{
+	return read_model(cli, NULL, ret, ret_stamp);
+}
+
+/* Other rules are checked against the names and facts of all guests. */
+int plan_model_about(struct cli *cli, const char *guest, struct model **ret, struct reply *ret_stamp)
+{
+	return read_model(cli, cli->options[OPT_RULES] ? NULL : guest, ret, ret_stamp);
 }
 
 static int run_export(struct cli *cli)
@@ -417,10 +430,10 @@ static int wish_policy(struct cli *cli, struct wish *w)
 	return rc;
 }
 
-static int run(struct cli *cli, int (*make)(struct cli *, struct wish *))
+static int run(struct cli *cli, const char *about, int (*make)(struct cli *, struct wish *))
 {
 	struct wish w = { .order.kind = COMMAND_KIND_INVALID, .params = json_object() };
-	int rc = plan_model(cli, &w.m, &w.stamp);
+	int rc = plan_model_about(cli, about, &w.m, &w.stamp);
 
 	if (rc == 0)
 		rc = make(cli, &w);
@@ -432,32 +445,32 @@ static int run(struct cli *cli, int (*make)(struct cli *, struct wish *))
 
 static int run_drain(struct cli *cli)
 {
-	return run(cli, wish_drain);
+	return run(cli, "", wish_drain);
 }
 
 static int run_shutdown(struct cli *cli)
 {
-	return run(cli, wish_shutdown);
+	return run(cli, "", wish_shutdown);
 }
 
 static int run_fail(struct cli *cli)
 {
-	return run(cli, wish_fail);
+	return run(cli, "", wish_fail);
 }
 
 static int run_start(struct cli *cli)
 {
-	return run(cli, wish_start);
+	return run(cli, cli->args[0], wish_start);
 }
 
 static int run_migrate(struct cli *cli)
 {
-	return run(cli, wish_migrate);
+	return run(cli, cli->args[0], wish_migrate);
 }
 
 static int run_policy(struct cli *cli)
 {
-	return run(cli, wish_policy);
+	return run(cli, NULL, wish_policy);
 }
 
 const struct cli_verb cli_plan_verbs[] = {

@@ -111,6 +111,22 @@ static enum verdict delete_look(struct follow *f, const struct reply *r, struct 
 	return FOLLOW_FAILED;
 }
 
+/* Asks only for the volume @v; a @v without a pool names a guest, and stands for its volumes. */
+static int follow_volume(struct follow *f, const struct volume_name *v, struct reply *ret)
+{
+	json_t *filter = v->pool[0] ? volume_params(v) : json_pack("{s:s}", "guest", v->name);
+	int rc;
+
+	f->filter = filter;
+	rc = follow(f, ret);
+	json_decref(filter);
+	if (rc || !cli_flag(f->cli, OPT_JSON) || volume_find(ret->result, v))
+		return rc;
+	/* Where no single volume is left to show, --json prints all volumes. */
+	reply_clear(ret);
+	return cli_call(f->cli, METHOD_VOLUME_LIST, NULL, ret);
+}
+
 int volume_order(struct cli *cli, enum method method, json_t *params, struct volume_name *v, const char *done,
 		 volume_look_fn *look)
 {
@@ -127,7 +143,7 @@ int volume_order(struct cli *cli, enum method method, json_t *params, struct vol
 
 	if (ret == 0 && !cli_flag(cli, OPT_NO_WAIT)) {
 		reply_clear(&r);
-		ret = follow(&f, &r);
+		ret = follow_volume(&f, v, &r);
 	}
 	if (ret == 0 && cli_flag(cli, OPT_JSON)) {
 		const json_t *volume = volume_find(r.result, v);

@@ -156,7 +156,7 @@ static int run_why(struct cli *cli)
 	struct model *m = NULL;
 	const struct node *n;
 	struct reply stamp;
-	int rc = plan_model(cli, &m, &stamp);
+	int rc = plan_model_about(cli, cli->args[0], &m, &stamp);
 
 	if (rc)
 		return rc;

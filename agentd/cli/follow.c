@@ -20,8 +20,8 @@ static void progress(struct follow *f, const struct buf *text)
 
 static int ask(struct follow *f, struct reply *ret)
 {
-	json_t *params = f->key ? json_pack("{s:s}", f->key, f->name) : NULL;
-	int r = cli_call(f->cli, f->method, params, ret);
+	int r = f->key ? cli_call(f->cli, f->method, json_pack("{s:s}", f->key, f->name), ret)
+		       : cli_call_filtered(f->cli, f->method, json_deep_copy(f->filter), ret);
 
 	if (r == 0) {
 		f->now_us = ret->now_us;

@@ -16,6 +16,7 @@ struct follow {
 	struct cli *cli;
 	enum method method;		/* what to ask again and again, with */
 	const char *key, *name;		/* {key: name}; NULL: nothing */
+	const json_t *filter;		/* without @key: see cli_call_filtered; may be NULL */
 	int timeout_s;
 	int wait_ms;			/* looks at least so often, even if nothing happens */
 	/* Looks at an answer: done, failed (@text: why), or on (@text: how far; may be empty). */

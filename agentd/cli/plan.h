@@ -12,6 +12,8 @@
  * a file nobody knows.
  */
 int plan_model(struct cli *cli, struct model **ret, struct reply *ret_stamp);
+/* As plan_model, but of the dormant guests the model need only hold @guest. "": none of them; NULL: all of them. */
+int plan_model_about(struct cli *cli, const char *guest, struct model **ret, struct reply *ret_stamp);
 
 /* What rules are read for. Each use refuses what the one before refuses, and more. */
 enum policy_use {

@@ -13,6 +13,9 @@
 
 static const struct canned_answer told[] = { { "outline", 0, OFFICE, false }, { 0 } };
 static const struct canned_answer told_old[] = { { "outline", 0, OFFICE, true }, { 0 } };
+static const struct canned_answer first_release[] = {
+	{ "outline", 0, "!bad-request unknown parameter", false }, { "outline", 0, OFFICE, false }, { 0 }
+};
 static const struct canned_answer drained[] = {
 	{ "outline", 0, OFFICE, false }, { "node.drain", 0, "{\"index\":41}", false }, { 0 }
 };
@@ -35,6 +38,7 @@ static void test_plans(void **state)
 		{ told, "plan fail n1,n2", NULL },
 		{ told, "plan fail n3", NULL },
 		{ told, "plan start new", NULL },
+		{ first_release, "plan start new", NULL },
 		{ told, "plan start new --on n3", NULL },
 		{ told, "plan migrate db1 n2", NULL },
 		{ told, "plan migrate new", NULL },
