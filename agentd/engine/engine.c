@@ -4,6 +4,8 @@
 #include "engine/engine_priv.h"
 #include "policy/events.h"
 
+#include "engine/beat.h"
+
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -386,7 +388,7 @@ static void tick(void *ctx)
 	struct engine *e = ctx;
 	ledger_effects out = { 0 };
 
-	env_timer(&e->parts.env, &e->tick, LEDGER_TICK_US, tick, e);
+	env_timer(&e->parts.env, &e->tick, beat_delay_us(env_wall(&e->parts.env)), tick, e);
 	if (!e->ledger)
 		return;
 	if (++e->ticks % SYNC_TICKS == 0)

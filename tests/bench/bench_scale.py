@@ -31,7 +31,8 @@ RUNS = int(os.environ.get("RUNS") or 5)
 CLIENT = (sys.executable, str(HERE / "scale_client.py"))
 SIZES = (30, 300, 3000)
 ORDERS = 40
-IDLE_S = 2
+IDLE_S = 1
+ADVISED = "seqno_unchanged_const: 5"
 MEASURES = (    # name, unit, title, aim at the largest size, the size that the ratio divides by
     ("restart", "s", "a restarted agent is current", "<= 1", 300),
     ("restart_silence", "ms", "its longest time without an answer", "<= 100", None),
@@ -43,6 +44,7 @@ MEASURES = (    # name, unit, title, aim at the largest size, the size that the 
 )
 IDLE_TITLES = {
     "scale.idle_corosync_percent": ("corosync's share of a core in an idle cluster", "<= 2"),
+    "scale.idle_corosync_advised_percent": (f"  with {ADVISED}", "<= 2"),
     "scale.bare_corosync_percent": ("  without agents", ""),
 }
 
@@ -121,6 +123,13 @@ def measure(lab: Lab, figures: Figures) -> None:
     measure_corosync(lab, figures, "scale.bare_corosync_percent")
 
 
+def measure_advised(lab: Lab, figures: Figures) -> None:
+    """An idle cluster whose token rests as soon as docs/install.md advises."""
+    lab.up(3, conf_edits=[("transport: knet", f"transport: knet\n{ADVISED}")])
+    Cluster(lab).form()
+    measure_corosync(lab, figures, "scale.idle_corosync_advised_percent")
+
+
 def add_ratios(figures: Figures) -> None:
     """How much each measure has grown."""
     for name, unit, _, _, small in MEASURES:
@@ -146,6 +155,7 @@ def main() -> int:
     lab, figures = Lab("bench-scale"), Figures()
     try:
         measure(lab, figures)
+        measure_advised(lab, figures)
     except LabError as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
