@@ -43,6 +43,7 @@ struct call {
 	char second[STORAGE_NAME_MAX]; /* of a work: the other volume that nobody may touch meanwhile, or "" */
 	struct ticket ticket; /* of map and unmap */
 	bool joined;          /* waits for the same answer as volume->call */
+	bool followed; /* another call has joined this one */
 	struct env_timer *soon;
 	struct err result;
 	char *path;

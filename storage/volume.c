@@ -26,6 +26,8 @@ int storage_check_free(const struct pool *pool, const char *volume, struct err *
 /* Those who asked for the same while it was being done get the same answer. */
 static void answer_joined(const struct call *first)
 {
+	if (!first->followed)
+		return;
 	for (size_t i = 0; i < first->storage->calls.n; i++) {
 		struct call *c = first->storage->calls.v[i];
 
@@ -88,6 +90,8 @@ static struct call *ticket_call(struct storage *s, struct pool *pool, const stru
 	c->op = kind == CALL_MAP ? STORAGE_MAP : STORAGE_UNMAP;
 	c->ticket = *t;
 	c->joined = *ret_joined = join;
+	if (join)
+		v->call->followed = true;
 	return c;
 }
 

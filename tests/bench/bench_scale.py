@@ -79,7 +79,9 @@ def measure_restart(node: Node, figures: Figures, size: int) -> None:
 
 
 def measure_join(cluster: Cluster, node: Node, figures: Figures, size: int) -> None:
-    """The node leaves, loses its ledger, and joins: the time from the order to its first current answer."""
+    """The node leaves, loses its ledger, and joins: the time from the order to its first current answer.
+
+    The time includes most of the second that the leader lets pass between two changes of the voters."""
     domus(node, "cluster", "leave")
     node.agent("stop")
     for path in list(node.folder.rglob("ledger.db*")):
