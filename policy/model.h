@@ -342,6 +342,8 @@ struct volume {
 	enum volume_state state;
 	/* of a FAILED one: what lies under its name is not its own, and stays when it is deleted; since level 5 */
 	bool foreign;
+	/* its creation failed or was given up, so a whole disk under its name may be another's; since level 5 */
+	bool unmade;
 	/* of a DELETING one: it was FAILED, so it is gone too if its pool's place is not there */
 	bool was_failed;
 	uint64_t operation;

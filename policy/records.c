@@ -282,6 +282,7 @@ static const struct field volume_rows[] = {
 	ROW(102, BOOL, volume, sparse),
 	ENUM(5, volume, state, VOLUME_STATE_MAX, volume_state_text, ALWAYS),
 	ROW(152, OPTION, volume, task, .of = &task_record),
+	ROW(154, BOOL, volume, unmade, .since = 5),
 	ROW(6, BOOL, volume, was_failed, ALWAYS),
 };
 const struct record_type volume_record = RECORD(volume, volume_rows);

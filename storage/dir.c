@@ -339,8 +339,8 @@ static int run(struct job *j, struct err *ret_err)
 				   .deadline_us = j->cleaning ? 30 * US_PER_S : op_rows[w->op].deadline_us };
 
 	snprintf(size, sizeof(size), "%" PRIu64, w->size);
-	snprintf(how, sizeof(how), "%s%s%s%s", w->sparse ? "sparse" : "", w->from.thin ? " thin" : "", w->in_use ? " in-use" : "",
-		 wipe_words[w->wipe] ? wipe_words[w->wipe] : "");
+	snprintf(how, sizeof(how), "%s%s%s%s%s", w->sparse ? "sparse" : "", w->from.thin ? " thin" : "", w->in_use ? " in-use" : "",
+		 wipe_words[w->wipe] ? wipe_words[w->wipe] : "", w->remains ? " remains" : "");
 	argv[4 + ARG_FOLDER] = d->path;
 	argv[4 + ARG_VOLUME] = w->volume;
 	argv[4 + ARG_SIZE] = size;

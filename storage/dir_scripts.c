@@ -99,6 +99,7 @@ const char dir_clean_script[] = HEAD "rm -f -- \"$t\" \"$t\".*\n" SCRIPT_UNEXPOR
 
 /* The volume's own file goes last, since by it the rest is found again. */
 static const char removal[] = HEAD FIND ALONE
+	"! is remains || exit 41\n"
 	"find_it \"$v\" \"$kind\"\n"
 	"for x in \"$d/$v@\"*.raw \"$f\"; do\n"
 	"	[ -f \"$x\" ] || continue\n"

@@ -281,7 +281,7 @@ static int do_remove(struct job *j, struct err *err)
 	struct disk *d = find_disk(w, j->sim->path, j->volume);
 	char key[KEY_MAX];
 
-	if (!d)
+	if (!d || j->work.remains)
 		return no_such(j, "delete", err);
 	if (d->users.n || is_base(w, d))
 		w->violations++;

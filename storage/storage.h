@@ -121,6 +121,7 @@ struct storage_work {
 	char file[STORAGE_PATH_MAX];
 	struct storage_source from;
 	enum storage_wipe wipe;
+	bool remains; /* of REMOVE: only what a creation has left half made goes; a whole volume stays (-ENOENT) */
 };
 
 /* How far it is. @size: of a volume that is made of an image, once that is known; else 0. */

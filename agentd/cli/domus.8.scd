@@ -359,7 +359,8 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 
 *volume delete* [_POOL_/]_NAME_ [*--zero* | *--discard*] [*--no-wait*]
 	What was on it is gone; with *--zero* it is overwritten first, which takes its time. A volume that *failed* can be deleted even if
-	its pool's folder is not there any more; if its file turns up again, remove it by hand.
+	its pool's folder is not there any more; if its file turns up again, remove it by hand. Of a volume that was never ready, Domus
+	removes only what is half made: a whole disk of that name may be another's. That disk stays, and *pool check* names it.
 
 *volume adopt* [_POOL_/]_NAME_ [*--shared*]
 	What lies in the pool by that name becomes a volume as it is: a server's disk, or a file or logical volume that *pool check* calls strange. The node that
@@ -369,7 +370,8 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	It is no volume of the cluster any more, and what is on it stays; but of a thin copy only as long as nobody changes its base. For disks of servers there is no *delete*.
 
 *volume cancel* [_POOL_/]_NAME_
-	Gives up a copy, a snapshot, an import or an export. Of what was being made nothing is left.
+	Gives up a copy, a snapshot, an import or an export. Of what was being made nothing is left, but for a disk that became whole at
+	that very moment: see *volume delete*.
 
 *snapshot create* _GUEST_|_POOL_/_VOLUME_ _NAME_
 	Keeps what a volume, or all that the guest writes, holds at this moment: as if the power had been cut, since

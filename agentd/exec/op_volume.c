@@ -79,7 +79,8 @@ static void describe_deletion(const struct volume *v, const struct volume_task *
 {
 	static const enum storage_wipe wipes[WIPE_KINDS] = { [WIPE_ZEROS] = WIPE_ZERO, [WIPE_DISCARDED] = WIPE_DISCARD };
 
-	(void)v;
+	/* Below level 5 only an import shows that it was never made: it has no size. */
+	w->remains = v->unmade || !v->size;
 	w->wipe = t ? wipes[t->wipe] : WIPE_NOT;
 }
 

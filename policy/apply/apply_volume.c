@@ -13,6 +13,8 @@ static void volume_set_state(struct model *m, struct volume *v, enum volume_stat
 			     const char *why)
 {
 	v->was_failed = v->state == VOLUME_FAILED;
+	if (v->state == VOLUME_CREATING && m->level >= 5)
+		v->unmade = next == VOLUME_FAILED || next == VOLUME_DELETING;
 	v->state = next;
 	lookup_update_volume(m, v);
 	v->revision = m->index;

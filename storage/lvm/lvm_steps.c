@@ -335,6 +335,8 @@ static int need_begin(struct lvm_job *j, struct err *ret_err)
 /* One that is half made, or half grown, will do too. */
 static int need_any_begin(struct lvm_job *j, struct err *ret_err)
 {
+	if (j->work.remains && is_made(j->on))
+		return err_set(ret_err, -ENOENT, "nothing half made has that name");
 	return j->on->there ? 0 : err_set(ret_err, -ENOENT, "there is no such volume");
 }
 

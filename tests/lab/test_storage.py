@@ -199,6 +199,21 @@ def test_a_stranger_of_the_same_name(cluster: Cluster, kept: Fetch) -> None:
     other.unlink()
 
 
+def test_a_failed_import_deletes_no_stranger(cluster: Cluster) -> None:
+    """The import fails before it comes to the name. The file of that name outlives the volume, and the next order too."""
+    folder = cluster.lab.folder / "srv/domus"
+    strangers = [folder / "dear.raw", folder / "dear@old.raw"]
+    for stranger in strangers:
+        stranger.write_text("precious")
+    for options in ([], ["--zero"]):
+        for _ in range(2):
+            refusal(lambda: cluster.ask("image", "import", "/srv/domus/dear.raw", "dear", "--sha256", "0" * 64))
+        cluster.ask("volume", "delete", "dear", *options)
+        assert [stranger.read_text() for stranger in strangers] == ["precious"] * 2
+    for stranger in strangers:
+        stranger.unlink()
+
+
 def test_a_place_has_one_name(cluster: Cluster) -> None:
     """A second pool in the same folder would make two volumes of each disk: one deletes what the other one's guest runs with."""
     folder = cluster.lab.folder / "srv"

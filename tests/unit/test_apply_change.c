@@ -492,6 +492,32 @@ static void test_what_is_not_its_own(void **state)
 	arena_free(a);
 }
 
+/* A copy that failed or was given up has no claim to a whole disk, also when its deletion is ordered twice. */
+static void test_never_made(void **state)
+{
+	(void)state;
+	for (unsigned i = 0; i < 4; i++) {
+		struct arena *a = arena_new(2, false);
+		struct command c = on(CMD_VOLUME_CREATE, "old", "");
+
+		a->m->level = 4 + i / 2;
+		c.size = MIB;
+		assert_int_equal(order(a, (struct command){ .kind = CMD_POOL_DEFINE, .name = "p", .detail = "dir", .text = "/srv" }), 0);
+		assert_int_equal(order(a, c), 0);
+		assert_int_equal(report(a, "old", NULL), 0);
+		assert_int_equal(order(a, (struct command){ .kind = CMD_VOLUME_CLONE, .pool = "p", .name = "new", .from = "old" }), 0);
+		if (i % 2)
+			assert_int_equal(order(a, on(CMD_VOLUME_CANCEL, "new", "")), 0);
+		assert_int_equal(report(a, "new", "no"), 0);
+		assert_int_equal(order(a, on(CMD_VOLUME_DELETE, "new", "")), 0);
+		assert_int_equal(volume(a, "new")->unmade, a->m->level == 5);
+		assert_int_equal(order(a, on(CMD_VOLUME_DELETE, "old", "")), 0);
+		assert_int_equal(report(a, "old", "no"), 0);
+		assert_false(volume(a, "old")->unmade);
+		arena_free(a);
+	}
+}
+
 /* A failed import does not block its name, once all agents know that. */
 static void test_import_again(void **state)
 {
@@ -530,6 +556,7 @@ int main(void)
 		cmocka_unit_test(test_shared_by_guests),
 		cmocka_unit_test(test_shared_is_left_alone),
 		cmocka_unit_test(test_what_is_not_its_own),
+		cmocka_unit_test(test_never_made),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -86,6 +86,12 @@ static void test_remove(void **state)
 	w.wipe = WIPE_ZERO;
 	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(VOLUME("")), { 0 } }), 0);
 	assert_string_equal(buf_cstr(&f->story), "pvs\n" UNMAP MAP ZERO UNMAP "lvremove -f vg/v\n");
+	/* After a failed creation a whole volume is another's. */
+	w.remains = true;
+	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(VOLUME("")), { 0 } }), -ENOENT);
+	assert_string_equal(buf_cstr(&f->story), "pvs\n" UNMAP);
+	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(NEW), { 0 } }), 0);
+	assert_non_null(strstr(buf_cstr(&f->story), "lvremove"));
 }
 
 static void test_resize(void **state)
