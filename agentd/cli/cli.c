@@ -29,6 +29,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "plan", "what would happen", cli_plan_verbs },
 	{ "capacity", "which losses the cluster would survive", cli_capacity_verbs },
 	{ "export", "the cluster's outline", cli_export_verbs },
+	{ "import", "another manager's configuration", cli_import_verbs },
 	{ "events", "what has happened", cli_events_verbs },
 	{ "why", "why a guest is where it is", cli_why_verbs },
 	{ "request", "what became of an order", cli_request_verbs },

@@ -427,6 +427,33 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 *pool delete* _POOL_
 	Forgets a pool that no volume is in and no guest uses. Its folder is kept.
 
+# IMPORT
+
+*import pacemaker* _FILE_ [_FOLDER_]
+	Translates Pacemaker's configuration, as *cibadmin -Q* prints it (*-*: the standard input; at most 16 MiB, no DOCTYPE). The verb needs no
+	cluster and changes none. It prints a definition for each VirtualDomain and Xen resource, rules, the commands that set all of it up, and
+	a list of what differs or has no equivalent, by id. In JSON these are *guests*, *rules*, *commands* and *differences*.
+	_FOLDER_ receives _NAME_.json and *rules*; if one of these files exists, none is written (exit code 4).
+
+	Run it on a node of the old cluster: name, memory, processors, bridges, MACs and disks come from the file that _config_ or _xmfile_
+	names. Without that file the sizes come from the utilization; the list names each size that is a guess. Where the CIB sets
+	nothing, the defaults of Domus hold. A fence parameter that may be a secret is printed as _KEY_=@_FILE_, never with its value.
+
+```
+location, symmetric-cluster           prefer, forbid
+colocation                            together, apart
+mandatory order of starts             order
+group                                 together and order
+priority, resource-stickiness         priority, stick
+migration-limit                       migrate at most N per node
+migration-threshold, failure-timeout  restart_max, restart_window_s
+shutdown_timeout, timeout of stop     stop_timeout_s
+node attributes, standby              node set, node drain
+other utilization than sizes          node set, resources
+target-role                           guest start, or no such line
+stonith resource                      fence set
+```
+
 # SPECIFICATION
 
 A JSON object:

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import re
+from pathlib import Path
 from typing import Iterator
 
 import pytest
@@ -17,6 +18,7 @@ from labkit import Lab, Node, domus, guest_spec, wait_for
 
 UNKNOWN_ID = "1:00000000-0000-4000-8000-000000000001:1"
 RULES = "prefer web* on node n1 weight 10\n"
+CIB = Path(__file__).parents[1] / "cib/shop.xml"
 OVF = """<Envelope xmlns="http://schemas.dmtf.org/ovf/envelope/1"><VirtualSystem><VirtualHardwareSection>
 <Item><ResourceType>3</ResourceType><VirtualQuantity>1</VirtualQuantity></Item>
 <Item><ResourceType>4</ResourceType><VirtualQuantity>256</VirtualQuantity></Item>
@@ -54,6 +56,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "plan policy": ("/srv/domus/rules", set()),
     "capacity": ("", {REFUSED}),
     "export": ("", set()),
+    "import pacemaker": ("/srv/domus/cib.xml", set()),
     "events": ("", set()),
     "why": ("web1", set()),
     "request": (UNKNOWN_ID, {1, 3, 6}),
@@ -75,6 +78,7 @@ def plain() -> Iterator[Lab]:
         lab.up(3)
         (lab.folder / "srv/domus/rules").write_text(RULES)
         (lab.folder / "srv/domus/web1.ovf").write_text(OVF)
+        (lab.folder / "srv/domus/cib.xml").write_text(CIB.read_text())
         spec = guest_spec(lab, "web1", 1)
         (lab.folder / "srv/domus/web1.json").write_text(json.dumps(spec))
         wait_for(lambda: domus(lab.nodes[0], "status")["quorate"], 20, "no agent that is in a ring")
@@ -121,7 +125,7 @@ def test_every_verb_is_here(plain: Lab) -> None:
 def test_before_the_cluster(plain: Lab) -> None:
     """A node that is in no cluster says so, whatever it is asked, and what to do."""
     for verb, (arguments, _) in READS.items():
-        if verb == "image describe":        # asks no agent
+        if verb in ("image describe", "import pacemaker"):        # these ask no agent
             continue
         done = plain.nodes[0].exec("domus", *f"{verb} {arguments}".split(), check=False)
         said = done.stdout + done.stderr

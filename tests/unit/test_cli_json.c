@@ -132,6 +132,9 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 	static const enum cli_option ways[] = { OPT_NO_WAIT, OPT_APPLY, OPT_DRY_RUN };
 	_cleanup_(buf_free) struct buf line = { 0 };
 
+	/* This verb replaces the process, so tests/lab/test_plain.py checks its JSON. */
+	if (noun->verbs == cli_import_verbs)
+		return;
 	buf_printf(&line, "%s %s", noun->name, verb->name);
 	add_arguments(verb, &line);
 	buf_str(&line, verb->options & OPT(YES) ? " --json --yes" : " --json");
