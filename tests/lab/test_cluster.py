@@ -585,7 +585,7 @@ def test_the_leader_crashes(cluster: Cluster) -> None:
     print(f"order taken {took:.2f} s after the crash of the leader")
     assert took < ORDER_S
     assert cluster.leader() in {node.name for node in cluster.others(leader)}
-    assert [event for event in cluster.events(mark) if "default/meanwhile" in event] == \
+    assert [event.split(": ordered by")[0] for event in cluster.events(mark) if "default/meanwhile" in event] == \
         ["meanwhile: volume default/meanwhile creating", "meanwhile: volume default/meanwhile ready"]
     assert cluster.guest("web1")["state"] == "running"
     cluster.ask("volume", "delete", "meanwhile")
