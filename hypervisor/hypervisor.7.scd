@@ -104,6 +104,8 @@ refused (EINVAL), and so is a second step while one is under way (EALREADY); nei
 If anything breaks before the source has said _sent_, the source runs again. After that it stands still until
 it is told: *resume_source* when the cluster cancelled the hand-over, else *kill*.
 
+After *cont* and *resume_source* the QEMU driver announces the guest's MAC addresses, since switches may remember them at another host.
+
 A peer that falls silent (a cut cable sends no word) is noticed in three ways: the deadline of *send*; three seconds in
 the last pass, in which the guest stands still; and *cancel_send*. QEMU sends the last pass with its main lock held and then
 hears no command but *yank*, which its monitor's own thread carries out. So this driver cancels first and yanks

@@ -203,6 +203,13 @@ static const struct simple_step {
 	[STEP_RESUME_SOURCE] = { "cont", DOMAIN_RUNNING, "runs here again" },
 };
 
+/* Bridges may know the guest's address from another host, and drop its frames until it sends one. After a migration QEMU does this by itself. */
+static void announce(struct domain *d)
+{
+	if (d->qmp)
+		qmp_conn_call(d->qmp, "announce-self", "{\"initial\":50,\"max\":550,\"rounds\":5,\"step\":100}", qmp_ignore, NULL);
+}
+
 /* An event may have brought a newer state already, or the kill: then that one stands. */
 static void simple_answered(void *ctx, const struct err *err, const struct json_t *data)
 {
@@ -212,6 +219,8 @@ static void simple_answered(void *ctx, const struct err *err, const struct json_
 	(void)data;
 	if (!err->code && row->next != DOMAIN_STATE_INVALID && step_allowed(d->step, d->info.state))
 		qemu_set_state(d, row->next, row->why);
+	if (!err->code && (d->step == STEP_CONT || d->step == STEP_RESUME_SOURCE))
+		announce(d);
 	if (!err->code && d->step == STEP_SHUTDOWN)
 		qemu_press_on(d);
 	qemu_step_done(d, err);

@@ -15,19 +15,12 @@
 #define LOOK_US (500 * US_PER_MS)
 #define END_US	(20 * US_PER_MS) /* a job that is told to end does so at once, or with its last request */
 
-static void ignored(void *ctx, const struct err *err, const struct json_t *data)
-{
-	(void)ctx;
-	(void)err;
-	(void)data;
-}
-
 static void call_named(struct domain *d, const char *command, const char *key, const char *name)
 {
 	_cleanup_(buf_free) struct buf args = { 0 };
 
 	buf_printf(&args, "{\"%s\":\"%s\"}", key, name);
-	qmp_conn_call(d->qmp, command, buf_cstr(&args), ignored, d);
+	qmp_conn_call(d->qmp, command, buf_cstr(&args), qmp_ignore, d);
 }
 
 /* The first that went wrong tells more than what follows from it. */

@@ -106,13 +106,6 @@ static void poll_progress(void *ctx)
 		env_timer(&d->q->env, &d->send.poll, PROGRESS_US, poll_progress, d);
 }
 
-static void ignore_answer(void *ctx, const struct err *err, const struct json_t *data)
-{
-	(void)ctx;
-	(void)err;
-	(void)data;
-}
-
 static void yank(void *ctx)
 {
 	struct domain *d = ctx;
@@ -121,7 +114,7 @@ static void yank(void *ctx)
 		return;
 	if (d->qmp)
 		qmp_conn_call_oob(d->qmp, "yank", "{\"instances\":[{\"type\":\"migration\"}]}",
-				  ignore_answer, NULL);
+				  qmp_ignore, NULL);
 	env_timer(&d->q->env, &d->send.cancel, US_PER_S, yank, d);
 }
 
@@ -154,7 +147,7 @@ static void give_up(struct domain *d, const char *why, qmp_done_fn *answered, vo
 void qemu_send_stop(struct domain *d, const char *why)
 {
 	if (d->qmp && d->info.state == DOMAIN_SENDING && !d->send.ending)
-		give_up(d, why, ignore_answer, NULL);
+		give_up(d, why, qmp_ignore, NULL);
 }
 
 static void deadline_over(void *ctx)
@@ -181,7 +174,7 @@ static void raise_downtime(struct domain *d)
 	d->send.downtime_ms = d->send.downtime_ms * 2 > DOWNTIME_MAX_MS ? DOWNTIME_MAX_MS
 									: d->send.downtime_ms * 2;
 	snprintf(args, sizeof(args), "{\"downtime-limit\":%u}", d->send.downtime_ms);
-	qmp_conn_call(d->qmp, "migrate-set-parameters", args, ignore_answer, NULL);
+	qmp_conn_call(d->qmp, "migrate-set-parameters", args, qmp_ignore, NULL);
 }
 
 void qemu_migration_pass(struct domain *d, const struct json_t *data)
@@ -365,7 +358,7 @@ static void stream_stands(void *ctx, int fd, const struct err *err)
 		end_unsent(d, err->code ? err->text : "its QEMU does not listen");
 		return;
 	}
-	qmp_conn_call_fd(d->qmp, "getfd", QEMU_STREAM_ARGS, fd, ignore_answer, NULL);
+	qmp_conn_call_fd(d->qmp, "getfd", QEMU_STREAM_ARGS, fd, qmp_ignore, NULL);
 	order_migrate(d, QEMU_STREAM_URI);
 }
 

@@ -409,3 +409,10 @@ void qmp_conn_free(struct qmp_conn *c)
 	qmp_reader_free(&c->reader);
 	free(c);
 }
+
+void qmp_ignore(void *ctx, const struct err *err, const struct json_t *data)
+{
+	(void)ctx;
+	(void)err;
+	(void)data;
+}

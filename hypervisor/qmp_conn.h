@@ -39,6 +39,9 @@ void qmp_conn_free(struct qmp_conn *c); /* no callback is called any more; accep
 #define QMP_TIMEOUT_US \
 	(10 * US_PER_S) /* a QEMU whose disk hangs answers late, a sound one in 1 ms */
 
+/* For a call whose answer changes nothing. */
+qmp_done_fn qmp_ignore;
+
 /* @arguments: a JSON object or NULL. */
 void qmp_conn_call(struct qmp_conn *c, const char *execute, const char *arguments,
 		   qmp_done_fn *done, void *ctx);

@@ -125,6 +125,17 @@ def test_stop_now(cluster: Cluster) -> None:
     assert read_counter(cluster.disk()) >= max(fetch.count for fetch in fetches)
 
 
+def test_a_silent_guest_is_announced(cluster: Cluster) -> None:
+    """The switch learns where a guest is from its start, though the guest itself never sends a frame."""
+    mac = "02:00:00:00:77:01"
+    cluster.define("silent", cmdline="console=ttyS0 quiet", nics=[{"bridge": "br0", "mac": mac}])
+    cluster.ask("guest", "start", "silent")
+    wait_for(lambda: mac in cluster.lab.switch.exec("bridge", "fdb").stdout, 10, "the switch does not know the guest", 0.05)
+    cluster.ask("guest", "stop", "silent", "--now")
+    cluster.ask("guest", "undefine", "silent")
+    cluster.ask("volume", "delete", "silent")
+
+
 def test_a_guest_that_does_not_listen_is_ended(cluster: Cluster) -> None:
     """One that does nothing when asked to power off, here since its process stands, is ended when its time is over."""
     ready(cluster, stop_timeout_s=1)
