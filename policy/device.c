@@ -17,6 +17,11 @@ int64_t device_off_us(const struct node *n)
 	return (int64_t)n->device.off_s * US_PER_S;
 }
 
+int64_t device_settle_us(const struct node *n)
+{
+	return strcmp(n->fence_agent, "pacemaker") ? device_off_us(n) : 0;
+}
+
 /* What tells one outlet from another, under today's names and those that fence agents had before. */
 static const char *const outlet_keys[][2] = {
 	{ "ip", "ipaddr" }, { "ipport", "udpport" }, { "plug", "port" },

@@ -23,6 +23,8 @@ void device_outlet(const struct node *n, char ret[static MODEL_TEXT_MAX]);
 
 /* Longest time of the device's `off`, in microseconds; 0 while it is not known (set before level 5). */
 int64_t device_off_us(const struct node *n);
+/* How long no answer counts after an `off` was killed. Pacemaker's fencer outlives its client, and needs no such time. */
+int64_t device_settle_us(const struct node *n);
 
 /*
  * Another node than @node whose device switches the same outlet as @agent with @params: it would be switched off in that node's

@@ -131,7 +131,7 @@ static int run_test(struct cli *cli)
 
 const struct cli_verb cli_fence_verbs[] = {
 	{ "list", "", 0, 0, OPT(CURRENT), "all nodes' fence devices, without secrets", run_list, 0 },
-	{ "set", "NODE AGENT|none [KEY=VALUE|KEY=@FILE]...", 2, -1, OPT(POWER_ON) | OPT(FORCE),
+	{ "set", "NODE AGENT|pacemaker|none [KEY=VALUE|KEY=@FILE]...", 2, -1, OPT(POWER_ON) | OPT(FORCE),
 	  "how this node is switched off; @FILE: the value is its first line", run_set, 0 },
 	{ "test", "NODE", 1, 1, 0, "ask the device whether the node's power is on; nothing is switched", run_test, 0 },
 	{ 0 }

@@ -20,7 +20,7 @@ static void let_off_end(struct engine *e)
 	const struct node *other = model_node(state_model(e->state), e->half.of.node);
 
 	if (other)
-		e->off_ends = mono_add(env_now(&e->parts.env), device_off_us(other));
+		e->off_ends = mono_add(env_now(&e->parts.env), device_settle_us(other));
 }
 
 static void wait_before_next(struct engine *e, int64_t wait_us)
@@ -89,6 +89,7 @@ static void fence(struct engine *e, const struct node *other)
 	}
 	engine_log(e, 5, "%s is away, and neither has the majority: it is being fenced", other->name);
 	exec_fence_request(other, &request);
+	request.in_ring = e->half.of.on_ring;	/* the model is from before the cut */
 	e->half.job = fence_start(&e->parts.env, &e->parts.fence, &request, on_fenced, e, &err);
 	if (!e->half.job)
 		note_no_proof(e, err.text);

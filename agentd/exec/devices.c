@@ -15,6 +15,7 @@
 #define NEXT_US   (1 * US_PER_S)    /* after an answer: others may be due */
 #define AGAIN_US  (3600 * US_PER_S) /* one that answers */
 #define SILENT_US (600 * US_PER_S)  /* one that does not: people mend it, and want to see that */
+#define FRESH_US  (10 * US_PER_S)   /* a node that is proven off has not booted again within this */
 #define CALL_US   (15 * US_PER_S)   /* for each answer: people wait for it */
 
 /* A device that is being asked. Its address is what the trial knows the caller by. */
@@ -33,11 +34,6 @@ static void asking_free(struct asking *a)
 	vec_drop(&a->x->askings, a);
 	explicit_bzero(&a->request, sizeof(a->request));
 	free(a);
-}
-
-static bool is_in_ring(const struct node *n)
-{
-	return node_online(n) || n->state == NODE_AWAY;
 }
 
 static const struct node *sharer(const struct asking *a)
@@ -72,7 +68,7 @@ static void judge(const struct asking *a, const struct fence_finding *found,
 	if (other) {
 		ret->trust = FENCE_UNFIT;
 		STRCPY(ret->why, SAY("it switches the same outlet as the device of ", other->name));
-	} else if (ret->trust == FENCE_ANSWERS && found->off && n && is_in_ring(n)) {
+	} else if (ret->trust == FENCE_ANSWERS && found->off && n && node_in_ring(n)) {
 		ret->trust = FENCE_UNFIT;
 		ret->denies_ring = true;
 		STRCPY(ret->why, SAY("the device says that ", n->name, " is off, but ", n->name,
@@ -182,7 +178,7 @@ static const struct node *next_due(const struct exec *x, int64_t now)
 	const struct node *asked = model_node(x->conf.model, x->device_asked.node), *n;
 	struct map_iter it = { 0 };
 
-	if (asked && x->device_asked.denied && is_in_ring(asked))
+	if (asked && x->device_asked.denied && node_in_ring(asked))
 		return asked;
 	while ((n = map_next(x->conf.model->nodes, &it)))
 		if (is_due(n, now) && is_mine_to_ask(x, n, now))
@@ -214,10 +210,47 @@ void devices_watch(struct exec *x)
 	x->devices_known = x->conf.model->level >= 5;
 }
 
+static bool is_in_last_ring(const struct model *m, uint32_t node)
+{
+	const uint32_t *id;
+
+	vec_each(id, &m->ring)
+		if (*id == node)
+			return true;
+	return false;
+}
+
+/*
+ * Each node tells its own Pacemaker, since any of them may run none. Pacemaker takes the word for the
+ * present: so only a fresh proof is passed on, and only while the open term's ring lacks the node.
+ */
+void devices_confirm(struct exec *x)
+{
+	const struct model *m = x->conf.model;
+	struct map_iter it = { 0 };
+	const struct node *n;
+
+	if (!x->conf.fence.ops || !x->conf.fence.ops->confirm || !exec_may_run(x))
+		return;
+	while ((n = map_next(m->nodes, &it))) {
+		bool pacemakers =
+			n->proof.kind == PROOF_FENCED && !strcmp(n->fence_agent, FENCE_PACEMAKER);
+		const uint64_t *told = map_get_u64(x->confirmed, n->id);
+
+		if (n->state != NODE_FENCED || pacemakers || (told && *told == n->proof.index) ||
+		    is_in_last_ring(m, n->id) ||
+		    x->conf.events->ledger_us(x->conf.ctx) - n->proof.time_us > FRESH_US)
+			continue;
+		map_put_u64(x->confirmed, n->id, mem_dup(&n->proof.index, sizeof(n->proof.index)));
+		x->conf.fence.ops->confirm(x->conf.fence.runner, n->name);
+	}
+}
+
 void devices_free(struct exec *x)
 {
 	env_cancel(&x->conf.env, &x->device_timer);
 	while (x->askings.n)
 		asking_free(x->askings.v[0]);
 	vec_free(&x->askings);
+	map_free(x->confirmed);
 }

@@ -326,6 +326,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	space_watch(x);
 	watch_pools(x);
 	devices_watch(x);
+	devices_confirm(x);
 	marks_follow(x);
 	x->synced = true;
 }
@@ -365,6 +366,7 @@ struct exec *exec_new(const struct exec_conf *conf)
 	x->jobs = map_new(NULL);
 	x->ended = map_new(free);
 	x->taken_down = map_new(free);
+	x->confirmed = map_new(free);
 	x->markings = map_new(free);
 	locks_new(x);
 	return x;

@@ -44,7 +44,7 @@ struct job {
 	bool created;			/* the process was asked for by this job */
 	struct mono locked;		/* when it was last told that another process has a disk; 0: none had */
 	bool asked;			/* its one attempt was begun (a stop: the guest was asked; of the source's resume: the cancel) */
-	bool tried;			/* of the source's resume: the resume itself was begun */
+	bool tried;			/* of the source's resume: the resume itself was begun; of a fence: Pacemaker has shot once */
 	bool powered_off;		/* of a stop: the guest has done it */
 	bool expired;			/* of a stop: its time is over */
 	/* of a stop: then it is, whether the guest could be asked or not; 0: it has not begun. Of a fence: not before that */
@@ -100,6 +100,7 @@ struct exec {
 	struct mono room_at;		/* when that comes, if it is armed */
 	VEC(struct asking *) askings;	/* fence devices that are being asked */
 	struct env_timer *device_timer;
+	struct map *confirmed;		/* node -> index of the last proof that Pacemaker was told of */
 	bool devices_known;		/* the level is one at which the cluster keeps what they are worth */
 	struct {
 		uint32_t node;		/* 0: none yet */
@@ -165,6 +166,8 @@ void node_down_follow(struct exec *x);		/* the majority can be reached: it hears
 void node_down_free(struct exec *x);
 
 /* devices.c */
+/* Tells Pacemaker of new proofs that are not its own. */
+void devices_confirm(struct exec *x);
 void devices_watch(struct exec *x);		/* from now on, if it does not yet */
 void devices_free(struct exec *x);
 
@@ -242,5 +245,8 @@ bool job_free_volumes(struct job *j);
  * once the process is here; else something is under way, or the job has failed.
  */
 bool job_make_process(struct job *j, enum access_mode mode, bool incoming);
+
+/* The addresses at which the target of @g's migration receives: the ring's, unless its resource names one. */
+void move_hosts(const struct exec *x, const struct guest *g, struct hosts *ret);
 
 #endif

@@ -9,6 +9,12 @@ static void fenced(void *ctx, const struct err *err)
 	struct job *j = ctx;
 
 	j->fence = NULL;
+	if (err->code == -EINPROGRESS) {	/* Pacemaker is asked once more, when the node has left the ring */
+		j->asked = false;
+		j->tried = true;
+		job_called(j, &(struct err){ 0 });
+		return;
+	}
 	j->killed = err->code == -ETIMEDOUT;
 	job_called(j, err);
 }
@@ -23,6 +29,8 @@ void exec_fence_request(const struct node *victim, struct fence_request *ret)
 
 	*ret = (struct fence_request){ .timeout_us = off_us ? off_us : FENCE_CALL_US, .power_on_after = victim->fence_power_on };
 	STRCPY(ret->agent, victim->fence_agent);
+	STRCPY(ret->node, victim->name);
+	ret->in_ring = node_in_ring(victim);
 	vec_each(p, &victim->fence_params) {
 		struct fence_param *to;
 
@@ -40,7 +48,7 @@ void fence_job_end(struct job *j)
 
 	fence_cancel(TAKE_PTR(j->fence));
 	if (victim)
-		j->until = mono_add(env_now(&j->x->conf.env), device_off_us(victim));
+		j->until = mono_add(env_now(&j->x->conf.env), device_settle_us(victim));
 }
 
 void step_fence(struct job *j)
@@ -55,7 +63,7 @@ void step_fence(struct job *j)
 	}
 	if (!exec_may_run(j->x) || j->fence)
 		return;
-	if (mono_diff_us(env_now(&j->x->conf.env), j->until) < 0) {
+	if (mono_diff_us(env_now(&j->x->conf.env), j->until) < 0 || (j->tried && victim && node_in_ring(victim))) {
 		job_wait(j);
 		return;
 	}

@@ -64,9 +64,18 @@ int fence_param_check(const char *key, const char *value, struct err *ret_err)
 	return 0;
 }
 
+static bool is_pacemaker(const struct fence_request *r)
+{
+	return !strcmp(r->agent, FENCE_PACEMAKER);
+}
+
 int fence_request_check(const struct fence_request *r, struct err *ret_err)
 {
-	if (strncmp(r->agent, "fence_", 6) != 0 || !consists_of(r->agent + 6, LOWER DIGIT "_"))
+	if (is_pacemaker(r) && r->n_params)
+		return err_set(ret_err, -EINVAL,
+			       "pacemaker takes no parameters: its devices have theirs");
+	if (!is_pacemaker(r) &&
+	    (strncmp(r->agent, "fence_", 6) != 0 || !consists_of(r->agent + 6, LOWER DIGIT "_")))
 		return err_set(ret_err, -EINVAL,
 			       "fence device: an agent is called fence_ and letters, digits or _, "
 			       "for example fence_ipmilan");
@@ -102,7 +111,7 @@ static void finish(struct fence_job *job, const struct err *err)
 	explicit_bzero(&job->request, sizeof(job->request));
 	mem_freep(&job);
 	end.done(end.ctx, err);
-	if (err->code == 0 && end.request.power_on_after)
+	if (err->code == 0 && end.request.power_on_after && !is_pacemaker(&end.request))
 		call(&end, "on", NULL, NULL, NULL);
 	explicit_bzero(&end.request, sizeof(end.request));
 }
@@ -149,9 +158,60 @@ static void too_late(void *ctx)
 	finish(job, &err);
 }
 
+/* ---- through Pacemaker ---- */
+
+static int run_tool(struct fence_job *job, const char *const *argv, fence_called_fn *done,
+		    struct err *ret_err)
+{
+	const struct fence_call c = { .agent = FENCE_PACEMAKER,
+				      .action = argv[1],
+				      .argv = argv,
+				      .output = true,
+				      .timeout_us = job->request.timeout_us };
+
+	return job->runner.ops->call(job->runner.runner, &c, done, job, ret_err);
+}
+
+static void shot(void *ctx, int exit_status, const char *why)
+{
+	struct fence_job *job = ctx;
+	struct err err = { 0 };
+
+	if (exit_status)
+		err_set(&err, -EIO, "Pacemaker has not fenced it: %s",
+			*why ? why : "see 'stonith_admin --history'");
+	else if (job->request.in_ring)
+		err_set(&err, -EINPROGRESS,
+			"Pacemaker has fenced it, but it was in the ring before: that is no proof "
+			"yet");
+	finish(job, &err);
+}
+
+/* Pacemaker joins only requests for the same action into one shot. */
+static void action_known(void *ctx, int exit_status, const char *said)
+{
+	struct fence_job *job = ctx;
+	const char *const argv[] = { FENCE_STONITH_ADMIN,
+				     strstr(said, "off") ? "--fence" : "--reboot",
+				     job->request.node, "--tag=domus", NULL };
+	struct err err = { .code = -EIO };
+
+	if (exit_status)
+		err_set(&err, -EIO, "Pacemaker does not answer here: %s", said);
+	if (exit_status || run_tool(job, argv, shot, &err) < 0)
+		finish(job, &err);
+}
+
 static int next(struct fence_job *job, struct err *ret_err)
 {
+	static const char *const ask_action[] = {
+		"/usr/sbin/crm_attribute", "--query",          "--quiet", "--type=crm_config",
+		"--name=stonith-action",   "--default=reboot", NULL
+	};
+
 	env_timer(&job->env, &job->deadline, job->request.timeout_us + DYING_US, too_late, job);
+	if (is_pacemaker(&job->request))
+		return run_tool(job, ask_action, action_known, ret_err);
 	return call(job, phases[job->phase].action, called, job, ret_err);
 }
 

@@ -25,6 +25,10 @@ struct fence_param {
 #define FENCE_STATUS_ON	 0
 #define FENCE_STATUS_OFF 2
 
+/* In place of an agent's name: Pacemaker owns the node's devices, and its fencer is asked. */
+#define FENCE_PACEMAKER "pacemaker"
+#define FENCE_STONITH_ADMIN "/usr/sbin/stonith_admin"
+
 /* One call of a fence agent, by whoever runs agents here (agentd/pcmk in the product). */
 struct fence_call {
 	const char *agent;  /* a file name: fence_ipmilan */
@@ -51,6 +55,8 @@ struct fence_runner_ops {
 	/* Forgets the caller: @done functions with this @ctx will not be called. The agents
 	 * themselves are ended. */
 	void (*cancel)(void *runner, void *ctx);
+	/* Tells Pacemaker, if it runs here, that @node is off. Does not block, and has no answer. May be NULL. */
+	void (*confirm)(void *runner, const char *node);
 };
 
 struct fence_runner {
@@ -66,6 +72,8 @@ struct fence_request {
 	char agent[FENCE_NAME_MAX];
 	struct fence_param params[FENCE_PARAMS_MAX];
 	size_t n_params;
+	char node[FENCE_NAME_MAX];
+	bool in_ring;        /* the node is, as the job begins */
 	int64_t timeout_us;  /* for each call of the agent */
 	bool power_on_after; /* switch it on again once it was proven off */
 };
@@ -87,6 +95,10 @@ typedef void fence_done_fn(void *ctx, const struct err *err);
  * whose result is only logged by the caller's runner. Returns the running job or NULL with
  * @ret_err. The job ends by itself just before @done; @runner outlives that. cancel: @done will not
  * be called.
+ *
+ * FENCE_PACEMAKER: stonith_admin is run as Pacemaker's stonith-action says, and its success is the proof. Pacemaker joins the request
+ * with one that is under way, which may be about an earlier life: so with @in_ring a success ends with -EINPROGRESS, and the caller asks again
+ * once the node has left the ring.
  */
 struct fence_job;
 struct fence_job *fence_start(const struct env *env, const struct fence_runner *runner,

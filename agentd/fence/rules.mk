@@ -3,4 +3,4 @@ ROOMS += fence
 fence.dir := agentd/fence
 fence.may := base
 fence.pkg := libxml-2.0
-fence.units := fence_device fence_trial
+fence.units := fence_device fence_trial stonith

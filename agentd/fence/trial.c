@@ -4,11 +4,13 @@
 
 #include "base/mem.h"
 #include "metadata.h"
+#include "stonith.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#define PACEMAKER_OFF_S 150 /* stonith_admin gives up after 120 s and a fifth */
 #define SBD_PROGRAM     "/usr/sbin/sbd"
 #define SBD_DEVICES_MAX 3 /* sbd itself takes no more */
 
@@ -16,19 +18,41 @@ struct fence_trial {
 	struct fence_runner runner;
 	struct fence_request request;
 	struct fence_metadata metadata;
-	struct fence_finding finding;
+	struct fence_finding finding, worst;
+	bool of_pacemaker;
+	char *listed;            /* what stonith_admin says of the node's devices */
+	stonith_devices devices; /* those that are still to be tried */
 	fence_tried_fn *done;
 	void *ctx;
 };
 
+static void trial_free(struct fence_trial *t)
+{
+	stonith_devices_free(&t->devices);
+	free(t->listed);
+	explicit_bzero(t, sizeof(*t));
+	free(t);
+}
+
+static void try_next_device(struct fence_trial *t);
+
+/* Pacemaker may use any of its devices, so the worst finding counts. */
 static void finish(struct fence_trial *t)
 {
 	fence_tried_fn *done = t->done;
 	void *ctx = t->ctx;
-	struct fence_finding finding = t->finding;
+	struct fence_finding finding;
 
-	explicit_bzero(&t->request, sizeof(t->request));
-	mem_freep(&t);
+	if (t->finding.verdict > t->worst.verdict || (!t->worst.verdict && !t->worst.off))
+		t->worst = t->finding;
+	if (t->devices.n) {
+		try_next_device(t);
+		return;
+	}
+	finding = t->worst;
+	if (t->of_pacemaker)
+		finding.off_s = PACEMAKER_OFF_S;
+	trial_free(t);
 	done(ctx, &finding);
 }
 
@@ -159,7 +183,11 @@ static void on_metadata(void *ctx, int exit_status, const char *text)
 	struct fence_trial *t = ctx;
 	struct err err;
 
-	if (exit_status) {
+	if (!strcmp(t->request.agent, "fence_pcmk")) {
+		conclude(t, FENCE_VERDICT_UNFIT,
+			 "it asks Pacemaker, so each side could wait for the other",
+			 "where Pacemaker has the devices: domus fence set NODE pacemaker");
+	} else if (exit_status) {
 		conclude(t, FENCE_VERDICT_SILENT, "it cannot be run", text);
 	} else if (fence_metadata_in(text, strlen(text), &t->metadata, &err) < 0) {
 		conclude(t, FENCE_VERDICT_SILENT, err.text, "");
@@ -180,6 +208,59 @@ static void on_metadata(void *ctx, int exit_status, const char *text)
 	}
 }
 
+static void try_next_device(struct fence_trial *t)
+{
+	int64_t timeout_us = t->request.timeout_us;
+	struct err err;
+
+	t->request = t->devices.v[--t->devices.n];
+	t->request.timeout_us = timeout_us;
+	t->finding = (struct fence_finding){ 0 };
+	if (fence_request_check(&t->request, &err) < 0)
+		conclude(t, FENCE_VERDICT_SILENT, "cannot be asked", err.text);
+	else
+		go_on(t, "metadata", NULL, on_metadata);
+}
+
+static void on_resources(void *ctx, int exit_status, const char *text)
+{
+	struct fence_trial *t = ctx;
+	struct err err;
+	int rc = exit_status
+			 ? err_set(&err, -EIO, "%s", text)
+			 : stonith_devices_in(text, t->listed, t->request.node, &t->devices, &err);
+
+	if (rc == 0) {
+		try_next_device(t);
+		return;
+	}
+	stonith_devices_free(&t->devices);
+	conclude(t, rc == -EPERM ? FENCE_VERDICT_UNFIT : FENCE_VERDICT_SILENT, err.text, "");
+}
+
+static void on_listed(void *ctx, int exit_status, const char *text)
+{
+	static const char *const argv[] = { "/usr/sbin/cibadmin", "--query", "--scope=resources",
+					    NULL };
+	struct fence_trial *t = ctx;
+
+	t->listed = mem_strdup(text);
+	if (exit_status)
+		conclude(t, FENCE_VERDICT_SILENT, "its fencer does not answer on this node", text);
+	else
+		go_on(t, "query", argv, on_resources);
+}
+
+static int begin(struct fence_trial *t, struct err *ret_err)
+{
+	const char *const argv[] = { FENCE_STONITH_ADMIN, "--list", t->request.node, NULL };
+
+	t->of_pacemaker = !strcmp(t->request.agent, FENCE_PACEMAKER);
+	if (t->of_pacemaker)
+		return ask(t, "list", argv, on_listed, ret_err);
+	return ask(t, "metadata", NULL, on_metadata, ret_err);
+}
+
 struct fence_trial *fence_try(const struct fence_runner *runner,
 			      const struct fence_request *request, fence_tried_fn *done, void *ctx,
 			      struct err *ret_err)
@@ -193,8 +274,8 @@ struct fence_trial *fence_try(const struct fence_runner *runner,
 	t->request = *request;
 	t->done = done;
 	t->ctx = ctx;
-	if (ask(t, "metadata", NULL, on_metadata, ret_err) < 0)
-		mem_freep(&t);
+	if (begin(t, ret_err) < 0)
+		trial_free(TAKE_PTR(t));
 	return t;
 }
 
@@ -203,6 +284,5 @@ void fence_try_cancel(struct fence_trial *t)
 	if (!t)
 		return;
 	t->runner.ops->cancel(t->runner.runner, t);
-	explicit_bzero(&t->request, sizeof(t->request));
-	mem_freep(&t);
+	trial_free(t);
 }

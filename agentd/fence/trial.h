@@ -24,6 +24,7 @@ typedef void fence_tried_fn(void *ctx, const struct fence_finding *finding);
 /*
  * Reads the agent's metadata, then asks the device for `status`; of fence_sbd it also compares power_timeout with the time that
  * the device itself gives a node to die (msgwait). @request: timeout_us is for each call; power_on_after is ignored.
+ * For FENCE_PACEMAKER each device that Pacemaker has for the node is tried so.
  *
  * Does not block. Calls @done once, later, or returns NULL with @ret_err and never calls it. The trial ends by itself just
  * before @done; @runner outlives it. cancel: @done will not be called; accepts NULL.

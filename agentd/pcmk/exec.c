@@ -177,6 +177,8 @@ static int pcmk_look(void *runner, const char *agent, struct err *ret_err)
 {
 	char path[PATH_SIZE];
 
+	if (!strcmp(agent, FENCE_PACEMAKER))
+		return find_program(FENCE_STONITH_ADMIN, path, ret_err);
 	return find(runner, agent, path, ret_err);
 }
 
@@ -293,10 +295,20 @@ static void pcmk_cancel(void *runner, void *ctx)
 	}
 }
 
+/* A word that comes late could be about the node's next life: so the call has little time. */
+static void pcmk_confirm(void *runner, const char *node)
+{
+	const char *const argv[] = { FENCE_STONITH_ADMIN, "--confirm", node, NULL };
+	const struct fence_call call = { .agent = FENCE_PACEMAKER, .action = "confirm", .argv = argv, .timeout_us = 5 * US_PER_S };
+
+	pcmk_call(runner, &call, NULL, NULL, NULL);
+}
+
 static const struct fence_runner_ops pcmk_ops = {
 	.look = pcmk_look,
 	.call = pcmk_call,
 	.cancel = pcmk_cancel,
+	.confirm = pcmk_confirm,
 };
 
 struct fence_runner pcmk_runner_new(const char *fence_dir)

@@ -216,8 +216,8 @@ int64_t ha_fence_retry_us(uint32_t attempts)
  */
 static void let_off_end(struct model *m, struct node *n)
 {
-	if (device_off_us(n))
-		n->device.unsettled_us = m->time_us + device_off_us(n);
+	if (device_settle_us(n))
+		n->device.unsettled_us = m->time_us + device_settle_us(n);
 }
 
 /* A person asks `why` of the guest that is down, not of its node. */
