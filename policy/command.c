@@ -66,6 +66,8 @@ static const struct field command_rows[] = {
 	ROW(30, BOOL, command, shared, .since = 4),
 	ENUM(31, command, trust, FENCE_TRUST_MAX, fence_trust_text, .since = 5),
 	ROW(32, BOOL, command, foreign, .since = 5),
+	TEXT(33, command, resource, .since = 5),
+	ROW(34, U32, command, sum, .since = 5),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

@@ -62,6 +62,8 @@ struct command {
 	enum wipe wipe;			/* CMD_VOLUME_DELETE */
 	bool foreign;			/* CMD_REPORT_DONE of a volume's creation: something that is not its own lies there; since level 5 */
 	enum fence_trust trust;		/* CMD_FENCE_TRIED, CMD_NODE_FENCE_SET */
+	char resource[MODEL_NAME_MAX];	/* the Pacemaker resource that gives the order; since level 5 */
+	uint32_t sum;			/* of a definition's file; since level 5 */
 	uint32_t cpus, downtime_ms, total_ms, level;
 	char detail[128];
 	char text[MODEL_PATH_MAX];

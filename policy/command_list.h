@@ -10,15 +10,15 @@
  * A row's place is the command's number in every ledger: a new row goes to the end, and none is ever
  * taken away. This file is included with COMMAND defined by whoever needs a part of the rows. */
 
-/* ---- orders of people ---- */
+/* ---- orders of people; ok: also for a guest that Pacemaker manages ---- */
 
 COMMAND(CLUSTER_NAME, cluster_name, "cluster-name", 0, "name")
 /* guest: name, uuid, specification and resources; replaces those of a guest that is stopped */
-COMMAND(GUEST_DEFINE, guest_define, "guest-define", 0, "name guest")
-COMMAND(GUEST_UNDEFINE, guest_undefine, "guest-undefine", 0, "name")
+COMMAND(GUEST_DEFINE, guest_define, "guest-define", 0, "name guest sum ok")
+COMMAND(GUEST_UNDEFINE, guest_undefine, "guest-undefine", 0, "name ok")
 /* node: a wish for the next start, 0: any; ok: even where a rule speaks against it */
 COMMAND(GUEST_WANT, guest_want, "guest-want", 0, "name desired stop_now node ok")
-COMMAND(GUEST_MIGRATE, guest_migrate, "guest-migrate", 0, "name node")
+COMMAND(GUEST_MIGRATE, guest_migrate, "guest-migrate", 0, "name node ok")
 COMMAND(NODE_DRAIN, node_drain, "node-drain", 0, "node")
 COMMAND(NODE_ACTIVATE, node_activate, "node-activate", 0, "node")
 COMMAND(NODE_FENCE, node_fence, "node-fence", 0, "node")
@@ -153,3 +153,19 @@ COMMAND(POOL_KNOWN, pool_known, "pool-known", 5, "name text")
 COMMAND(POOL_SEEN, pool_seen, "pool-seen", 5, "name node size")
 /* executors; text: why the hypervisor of a migration's target `node` cannot take the guest */
 COMMAND(REPORT_OBJECTION, report_objection, "report-objection", 5, "name node epoch text")
+/* people; detail: domus, pacemaker or nobody */
+COMMAND(GUEST_MANAGE, guest_manage, "guest-manage", 5, "name detail")
+/* people, Pacemaker; takes back a migration that is not handed over yet */
+COMMAND(GUEST_STAY, guest_stay, "guest-stay", 5, "name")
+
+/* ---- orders of Pacemaker's resources ---- */
+
+/* as GUEST_DEFINE, unless the guest has had a file with this sum */
+COMMAND(RESOURCE_DEFINE, resource_define, "resource-define", 5, "resource name guest sum")
+/* the guest is to run on this node and no other */
+COMMAND(RESOURCE_START, resource_start, "resource-start", 5, "resource name node")
+/* the guest is not to run on this node; size: seconds that it has to power off */
+COMMAND(RESOURCE_STOP, resource_stop, "resource-stop", 5, "resource name node size")
+/* size: MiB/s; detail: the target's address */
+COMMAND(RESOURCE_MIGRATE, resource_migrate, "resource-migrate", 5,
+	"resource name node size downtime_ms detail")

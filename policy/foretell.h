@@ -46,6 +46,7 @@ struct foretold_guest {
 	char name[MODEL_NAME_MAX];
 	uint32_t before, after;		/* its nodes; 0: none */
 	enum guest_state state;		/* in the end */
+	enum manager manager;		/* what another one than Domus would do is not foretold */
 	bool left;			/* it is to run, and does not in the end: @why */
 	bool stays;			/* in the end it is on a node that is drained: @why */
 	int64_t down_us;		/* in which it did not run though it was to; migrations' downtime included */

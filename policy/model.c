@@ -31,6 +31,13 @@ static const char *const after_names[AFTER_MAX] = {
 };
 TABLE_DEFINE(after, enum after, AFTER_MAX)
 
+static const char *const manager_names[MANAGER_MAX] = {
+	[MANAGER_DOMUS] = "domus",
+	[MANAGER_PACEMAKER] = "pacemaker",
+	[MANAGER_NOBODY] = "nobody",
+};
+TABLE_DEFINE(manager, enum manager, MANAGER_MAX)
+
 static const char *const move_phase_names[MOVE_PHASE_MAX] = {
 	[MOVE_NONE] = "none",
 	[MOVE_PREPARING] = "preparing",
@@ -288,6 +295,11 @@ bool node_online(const struct node *n)
 	return n->state == NODE_ONLINE || n->state == NODE_MAINTENANCE || n->state == NODE_ARBITER;
 }
 
+bool node_in_ring(const struct node *n)
+{
+	return node_online(n) || n->state == NODE_AWAY;
+}
+
 bool owner_is(const struct owner *o, uint32_t node, const struct id *incarnation)
 {
 	return o->node == node && node && id_equal(&o->incarnation, incarnation);
@@ -308,6 +320,11 @@ bool guest_has_volume(const struct guest *g, const char *pool, const char *name)
 		if (!strcmp(v->pool, pool) && !strcmp(v->name, name))
 			return true;
 	return false;
+}
+
+uint32_t guest_stop_timeout_s(const struct guest *g)
+{
+	return g->resource.stop_timeout_s ? g->resource.stop_timeout_s : g->stop_timeout_s;
 }
 
 uint32_t guest_coming_to(const struct guest *g)

@@ -142,6 +142,19 @@ struct need {
 };
 #define MODEL_NEEDS_MAX 16
 
+/* Which side decides where and whether a guest runs. Domus guards ownership for all. */
+enum manager { MANAGER_DOMUS, MANAGER_PACEMAKER, MANAGER_NOBODY, MANAGER_MAX, MANAGER_INVALID = -1 };
+TABLE_DECLARE(manager, enum manager);
+
+/* The resource by which Pacemaker manages a guest, and the parameters of its last orders. 0 and "": as for other guests. */
+struct guest_resource {
+	char name[MODEL_NAME_MAX];	/* "": none has given an order yet */
+	uint32_t stop_timeout_s, mib_per_s, downtime_ms;
+	uint32_t target;		/* the node that has @address */
+	char address[64];		/* at which the target receives the guest */
+};
+#define MODEL_SUMS_MAX 32
+
 struct guest {
 	char name[MODEL_NAME_MAX];
 	struct id uuid;
@@ -154,6 +167,10 @@ struct guest {
 	facts facts;
 	enum after on_poweroff, on_reboot, on_crash;
 	uint32_t stop_timeout_s, restart_max, restart_window_s;
+
+	VEC(uint32_t) sums;		/* of the files that have defined it, the present one last; since level 5 */
+	enum manager manager;		/* since level 5 */
+	struct guest_resource resource;
 
 	enum desired desired;
 	bool stop_now;			/* of desired stopped: without asking the guest */
@@ -547,6 +564,7 @@ struct operation *model_operation(const struct model *m, uint64_t id);
 /* "node 7" style fallback is not given: "?" */
 const char *model_node_name(const struct model *m, uint32_t id);
 bool node_online(const struct node *n);		/* ONLINE, MAINTENANCE or ARBITER */
+bool node_in_ring(const struct node *n);	/* online, or AWAY */
 bool owner_is(const struct owner *o, uint32_t node, const struct id *incarnation);
 /* that very life of its node is online */
 bool owner_online(const struct model *m, const struct owner *o);
@@ -585,6 +603,9 @@ const struct guest *model_volume_user(const struct model *m, const char *pool, c
 enum volume_access model_volume_access(const struct model *m, const char *pool, const char *name);
 /* The caller frees the list. */
 volume_users model_volume_users(const struct model *m, const char *pool, const char *name);
+
+/* Seconds that the guest has to power off. */
+uint32_t guest_stop_timeout_s(const struct guest *g);
 
 /* Where a migration is on its way to, before the hand-over: one more place of the guest. 0: none */
 uint32_t guest_coming_to(const struct guest *g);

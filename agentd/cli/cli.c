@@ -33,6 +33,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "events", "what has happened", cli_events_verbs },
 	{ "why", "why a guest is where it is", cli_why_verbs },
 	{ "request", "what became of an order", cli_request_verbs },
+	{ "resource", "for Pacemaker's resource agents, not for people", cli_resource_verbs },
 	{ 0 }
 };
 
@@ -54,6 +55,13 @@ int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 bool cli_flag(const struct cli *cli, enum cli_option o)
 {
 	return cli->options[o] || (cli->verb && cli->verb->preset & UINT64_C(1) << o);
+}
+
+json_t *cli_forced(const struct cli *cli, json_t *params)
+{
+	if (cli_flag(cli, OPT_FORCE))
+		json_object_set_new(params, "force", json_true());
+	return params;
 }
 
 void cli_print_json(struct cli *cli, const struct reply *r, const json_t *result)

@@ -103,7 +103,7 @@ struct cli_noun {
 
 extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[],
 	cli_fence_verbs[], cli_pool_verbs[], cli_volume_verbs[], cli_snapshot_verbs[], cli_image_verbs[],
-	cli_guest_verbs[], cli_import_verbs[],
+	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[],
 	cli_events_verbs[], cli_why_verbs[], cli_request_verbs[], cli_ledger_verbs[], cli_check_verbs[],
 	cli_plan_verbs[], cli_export_verbs[], cli_arm_verbs[], cli_disarm_verbs[], cli_policy_verbs[], cli_capacity_verbs[];
 extern const struct cli_noun cli_nouns[];	/* ends with a NULL name */
@@ -133,6 +133,9 @@ int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *
 int cli_call_filtered(struct cli *cli, enum method method, json_t *filter, struct reply *ret);
 /* The same for an order of which only the success is of interest; prints @done if not NULL. */
 int cli_order(struct cli *cli, enum method method, json_t *params, const char *done);
+
+/* Adds "force" to @params if --force was given, and only then: an older agent does not know it. Gives @params. */
+json_t *cli_forced(const struct cli *cli, json_t *params);
 
 bool cli_flag(const struct cli *cli, enum cli_option o);
 /*

@@ -92,6 +92,31 @@ static uint64_t counted_for_qemu(const struct model *m)
 	return mib;
 }
 
+/* {name: manager} of the guests that take room, and that Domus would not restart. */
+static json_t *managers_json(const struct model *m)
+{
+	json_t *all = json_object();
+	struct map_iter it = { 0 };
+	const struct guest *g;
+
+	while ((g = map_next(m->guests, &it)))
+		if (g->owner.node && g->manager != MANAGER_DOMUS)
+			json_object_set_new(all, g->name, json_string(manager_text(g->manager)));
+	return all;
+}
+
+static void show_managers(struct cli *cli, const struct model *m)
+{
+	json_t *all = managers_json(m), *manager;
+	const char *name;
+
+	if (json_object_size(all))
+		fputs("\nroom is counted for these guests too, but Domus does not restart them:\n", cli->io->out);
+	json_object_foreach(all, name, manager)
+		fprintf(cli->io->out, "  %s, managed by %s\n", name, json_string_value(manager));
+	json_decref(all);
+}
+
 /* What was counted, and that room alone does not bring guests back. */
 static void show_remarks(struct cli *cli, const struct model *m)
 {
@@ -102,6 +127,7 @@ static void show_remarks(struct cli *cli, const struct model *m)
 	while ((n = map_next(m->nodes, &it)))
 		if (waits_for_person(n))
 			buf_printf(&names, "%s%s", names.len ? ", " : "", n->name);
+	show_managers(cli, m);
 	if (counted_for_qemu(m))
 		fprintf(cli->io->out, "\ncounted with %llu MiB that QEMU may take beside its guests\n", (unsigned long long)counted_for_qemu(m));
 	if (names.len)
@@ -167,6 +193,7 @@ static void print_json(struct cli *cli, const struct reply *stamp, const struct 
 	all = json_pack("{s:s, s:I, s:I, s:I, s:b, s:o, s:o, s:I}", "of", q->topology, "losses", (json_int_t)q->losses, "sets", (json_int_t)c->sets,
 			"survived", (json_int_t)c->survived, "all", (int)c->all, "fatal", fatal, "unfenced",
 			unfenced_json(m), "memory_qemu_mib", (json_int_t)counted_for_qemu(m));
+	json_object_set_new(all, "managers", managers_json(m));
 	cli_print_json(cli, stamp, all);
 	json_decref(all);
 }

@@ -130,7 +130,7 @@ static int order_wish(struct cli *cli, const char *name, const struct wish *wish
 		json_decref(params);
 		return ret;
 	}
-	ret = cli_call(cli, wish->method, params, &r);
+	ret = cli_call(cli, wish->method, cli_forced(cli, params), &r);
 	if (ret == 0 && cli_flag(cli, OPT_NO_WAIT)) {
 		if (!cli_json(cli, &r))
 			fprintf(cli->io->out, "ordered\n");
@@ -153,8 +153,6 @@ static int start(struct cli *cli, const char *name)
 
 	if (params && cli->options[OPT_ON])
 		json_object_set_new(params, "on", json_string(cli->options[OPT_ON]));
-	if (params && cli_flag(cli, OPT_FORCE))
-		json_object_set_new(params, "force", json_true());
 	return order_wish(cli, name, &wish, params);
 }
 
@@ -200,7 +198,8 @@ static int define(struct cli *cli, char *ret_name, size_t size)
 	if (!spec)
 		return cli_error(cli, EXIT_USAGE, "guest %s: %s: line %zu is not UTF-8: save the file as UTF-8", cli->verb->name,
 				 cli->args[0], saved_bad_line(buf_cstr(&text)));
-	ret = cli_call(cli, METHOD_GUEST_DEFINE, json_pack("{s:o}", "spec", spec), &r);
+	spec = json_pack("{s:o}", "spec", spec);
+	ret = cli_call(cli, METHOD_GUEST_DEFINE, strcmp(cli->verb->name, "define") ? spec : cli_forced(cli, spec), &r);
 	snprintf(ret_name, size, "%s", cli_str(r.result, "name"));
 	if (ret == 0 && strcmp(cli->verb->name, "define") == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s is defined; start it with: domus guest start %s\n",
@@ -229,7 +228,7 @@ static int run_undefine(struct cli *cli)
 	char done[128];
 
 	snprintf(done, sizeof(done), "%s is no more; its volumes are kept", cli->args[0]);
-	return cli_order(cli, METHOD_GUEST_UNDEFINE, json_pack("{s:s}", "name", cli->args[0]),
+	return cli_order(cli, METHOD_GUEST_UNDEFINE, cli_forced(cli, json_pack("{s:s}", "name", cli->args[0])),
 			 done);
 }
 
@@ -241,6 +240,19 @@ static int run_clear(struct cli *cli)
 	return cli_order(cli, METHOD_GUEST_CLEAR, json_pack("{s:s}", "name", cli->args[0]), done);
 }
 
+static int run_stay(struct cli *cli)
+{
+	return cli_order(cli, METHOD_GUEST_STAY, json_pack("{s:s}", "name", cli->args[0]), "the migration is cancelled");
+}
+
+static int run_manage(struct cli *cli)
+{
+	char done[192];
+
+	snprintf(done, sizeof(done), "%s is managed by %s now", cli->args[0], cli->args[1]);
+	return cli_order(cli, METHOD_GUEST_MANAGE, json_pack("{s:s, s:s}", "name", cli->args[0], "manager", cli->args[1]), done);
+}
+
 static int run_set(struct cli *cli)
 {
 	return facts_set(cli, "guest");
@@ -250,20 +262,22 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "list", "", 0, 0, OPT(CURRENT), "all guests", guest_list, 0 },
 	{ "show", "GUEST", 1, 1, OPT(CURRENT), "one guest", guest_show, 0 },
 	{ "set", "GUEST NAME=VALUE...", 2, -1, 0, "facts that rules know it by; NAME= takes one away", run_set, 0 },
-	{ "define", "FILE|-", 1, 1, 0,
+	{ "define", "FILE|-", 1, 1, OPT(FORCE),
 	  "make a guest of a specification, or change one that is stopped", run_define, 0 },
 	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "define and start", run_create, 0 },
-	{ "undefine", "GUEST", 1, 1, 0, "forget a guest that is stopped", run_undefine, 0 },
+	{ "undefine", "GUEST", 1, 1, OPT(FORCE), "forget a guest that is stopped", run_undefine, 0 },
 	{ "start", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "let it run, on the best node", run_start,
 	  0 },
-	{ "stop", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(NOW), "ask it to power off; then end it",
+	{ "stop", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "ask it to power off; then end it",
 	  run_stop, 0 },
-	{ "shutdown", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(NOW), "the same as stop", run_stop, 0 },
-	{ "destroy", "GUEST", 1, 1, OPT(NO_WAIT), "the same as stop --now", run_stop, OPT(NOW) },
-	{ "pause", "GUEST", 1, 1, OPT(NO_WAIT), "let it stand still where it is", run_pause, 0 },
-	{ "resume", "GUEST", 1, 1, OPT(NO_WAIT), "let it go on", run_resume, 0 },
-	{ "migrate", "GUEST [NODE]", 1, 2, OPT(NO_WAIT), "move it while it runs", guest_migrate,
+	{ "shutdown", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "the same as stop", run_stop, 0 },
+	{ "destroy", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE), "the same as stop --now", run_stop, OPT(NOW) },
+	{ "pause", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE), "let it stand still where it is", run_pause, 0 },
+	{ "resume", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE), "let it go on", run_resume, 0 },
+	{ "migrate", "GUEST [NODE]", 1, 2, OPT(NO_WAIT) | OPT(FORCE), "move it while it runs", guest_migrate,
 	  0 },
+	{ "stay", "GUEST", 1, 1, 0, "cancel its migration", run_stay, 0 },
+	{ "manage", "GUEST domus|pacemaker|nobody", 2, 2, 0, "say which side starts, restarts and moves it", run_manage, 0 },
 	{ "clear", "GUEST", 1, 1, 0, "forget its failures; one that was given up is tried anew", run_clear, 0 },
 	{ "console", "GUEST", 1, 1, 0, "its serial console, on its node; Ctrl-] ends",
 	  guest_console, 0 },

@@ -191,6 +191,8 @@ static const char *what_is_in_the_way(const struct foretold_guest *g)
 {
 	if (!g->left && !g->stays)
 		return "";
+	if (g->stays && g->manager != MANAGER_DOMUS)
+		return "Domus moves only the guests that it manages";
 	if (!g->why[0] && g->state == GUEST_IO_ERROR)
 		return "its disk has failed";
 	return !g->why[0] && g->state == GUEST_HELD ? "it was given up: a person has to look" : g->why;
@@ -209,7 +211,10 @@ static void show_foretold_guests(struct cli *cli, const struct wish *w, const st
 			text_cellf(&t, "%s -> -", model_node_name(w->m, g->before));
 		else
 			cell_places(&t, w->m, g->before, g->after);
-		text_cell(&t, guest_state_text(g->state));
+		if (g->manager == MANAGER_DOMUS)
+			text_cell(&t, guest_state_text(g->state));
+		else
+			text_cellf(&t, "%s, managed by %s", guest_state_text(g->state), manager_text(g->manager));
 		cell_time(&t, g->left || !g->down_us ? INT64_MAX : g->down_us);
 		if (with_why)
 			text_cell(&t, what_is_in_the_way(g));
@@ -275,9 +280,9 @@ static json_t *step_json(const struct model *m, const struct foretold_step *s)
 
 static json_t *guest_json(const struct model *m, const struct foretold_guest *g)
 {
-	return json_pack("{s:s, s:o, s:o, s:s, s:b, s:b, s:o, s:s}", "name", g->name, "before", node_or_null(m, g->before), "after",
+	return json_pack("{s:s, s:o, s:o, s:s, s:b, s:b, s:o, s:s, s:s}", "name", g->name, "before", node_or_null(m, g->before), "after",
 			 node_or_null(m, g->after), "state", guest_state_text(g->state), "left", (int)g->left, "stays", (int)g->stays, "down_ms",
-			 ms_or_null(g->left ? INT64_MAX : g->down_us), "why", g->why);
+			 ms_or_null(g->left ? INT64_MAX : g->down_us), "why", g->why, "manager", manager_text(g->manager));
 }
 
 static void print_json(struct cli *cli, const struct wish *w, const struct foretold *f)

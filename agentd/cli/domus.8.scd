@@ -274,6 +274,10 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	device. *--power-on*: switch it on again once it is proven off. The node that is asked must have the
 	agent; another node that lacks it shows an alarm in its *status*.
 
+	_AGENT_ *pacemaker*: Pacemaker owns the node's devices, and Domus runs *stonith_admin* as the property stonith-action says. Each of these
+	devices has to pass the same test; it is refused if Pacemaker has none for the node. With any other _AGENT_, and after *node confirm-off*,
+	Domus tells Pacemaker of its proof (*stonith_admin --confirm*).
+
 *fence test* _NODE_
 	Asks a node's device whether the power is on; nothing is switched. Exit status 0: the device answers, and could prove that the node is
 	off. The nodes ask each device every hour by themselves, and every ten minutes while it does not answer.
@@ -291,11 +295,11 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	(about to be started again) or *held* (given up after too many failures; the reason says why, and
 	*guest start* tries again). One that can say whether it is *ready* does so too: see *READINESS*.
 
-*guest define* _FILE_
+*guest define* _FILE_ [*--force*]
 	Makes a guest of a specification, or changes one that is stopped. Never starts it. "-" is the
 	standard input. See *SPECIFICATION*.
 
-*guest undefine* _GUEST_
+*guest undefine* _GUEST_ [*--force*]
 	Forgets a guest that is stopped. Its volumes are kept.
 
 *guest start* _GUEST_ [*--on* _NODE_] [*--force*] [*--no-wait*]
@@ -303,18 +307,27 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	when it runs, or says why it does not. *--force* starts it although a rule speaks against it, or in room that a rule reserves.
 	*--on* is refused for a guest that is on another node: *guest migrate* moves it.
 
-*guest stop* _GUEST_ [*--now*] [*--no-wait*]
+*guest stop* _GUEST_ [*--now*] [*--no-wait*] [*--force*]
 	Asks it to power off, and ends it when it has not after the time that its specification allows.
 	*--now* ends it at once, as by pulling its power cord.
 
-*guest pause* _GUEST_, *guest resume* _GUEST_ [*--no-wait*]
+*guest pause* _GUEST_ [*--force*], *guest resume* _GUEST_ [*--no-wait*] [*--force*]
 	Lets it stand still where it is, and go on.
 
-*guest migrate* _GUEST_ [_NODE_] [*--no-wait*]
+*guest migrate* _GUEST_ [_NODE_] [*--no-wait*] [*--force*]
 	Moves it to another node while it runs; the cluster chooses which if none is given. A migration
 	that fails leaves it running where it was. How long the last one took, and how long the guest stood
 	still for it, *guest show* tells too (*last_move* in JSON). Guests that a rule keeps *together* with it
 	go along, and the command waits for all of them.
+
+*guest stay* _GUEST_
+	Cancels its migration, unless the target has the guest already.
+
+*guest manage* _GUEST_ *domus*|*pacemaker*|*nobody*
+	Says which side decides about the guest; a running guest runs on. Domus restarts, recovers, drains and balances only its own guests, the
+	default. It counts the memory of all, and lets none run twice. A guest of *nobody* follows people's orders alone, and stays stopped once it
+	has ended. A guest of *pacemaker* follows its resource (*ocf_domus_guest*(7)): no rule applies to it, *node shutdown* leaves it alone, and
+	people's orders need *--force*.
 
 *guest clear* _GUEST_
 	Forgets what has failed before: a guest that is *held* is tried anew, others may come back to a node where they had failed.
@@ -325,7 +338,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	One at a time can be on it. The screen is the VNC socket that *guest show* names. Both let in root and the members of
 	the group *domus*; an agent that was started before the group was made lets them in after a restart.
 
-*guest create* _FILE_ [*--on* _NODE_] [*--force*], *guest shutdown* _GUEST_ [*--now*], *guest destroy* _GUEST_
+*guest create* _FILE_ [*--on* _NODE_] [*--force*], *guest shutdown* _GUEST_ [*--now*] [*--force*], *guest destroy* _GUEST_ [*--force*]
 	The same as *define* and *start*; as *stop*; as *stop --now*.
 
 # VOLUMES
@@ -498,6 +511,25 @@ WantedBy=multi-user.target
 
 The port is a device: a guest gets it when it is defined with it and started the next time. Without the key a guest has none, since with one it would be
 another machine than before, which agents that are still to be updated could not take over.
+
+# FOR RESOURCE AGENTS
+
+*ocf_domus_guest*(7) calls these as root. Orders return when the cluster has agreed on them. _GRACE_ and _WAIT_ are seconds.
+
+*resource read* _FILE_, *resource probe* _GUEST_, *resource end* _GUEST_ _GRACE_ _WAIT_
+	These need no agent. *read* prints a definition's name, processors and memory. *probe* prints the pid of the guest's process on this host;
+	exit code 3: there certainly is none, 1: that cannot be told. *end* presses the power button, kills the process after _GRACE_, and fails
+	if it is still there _WAIT_ later. *DOMUS_RUN_DIR* names the agent's run folder, if that is not _/run/domus_.
+
+*resource show* _RESOURCE_ _GUEST_|*-* [_INDEX_]
+	One line: the ledger's index, *current* or *old*, name, state, place, manager, resource, *ready* or *unready*, reason (*resource.show* in
+	*domus-api*(7)). With _INDEX_ it first waits up to a second for a later one.
+
+*resource define* _RESOURCE_ _FILE_, *resource start* _RESOURCE_ _GUEST_, *resource stop* _RESOURCE_ _GUEST_ _GRACE_
+	As the verbs of *guest*, for this node alone.
+
+*resource migrate* _RESOURCE_ _GUEST_ _SPEED_ _DOWNTIME_ [_NODE_ [_ADDRESS_]]
+	To that node or this one. _SPEED_ is in MiB/s, _DOWNTIME_ in ms; 0 is the default.
 
 # EXIT STATUS
 

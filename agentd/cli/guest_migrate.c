@@ -153,7 +153,7 @@ int guest_migrate(struct cli *cli)
 	}
 	if (cli->n_args > 1)
 		json_object_set_new(params, "to", json_string(cli->args[1]));
-	ret = cli_call(cli, METHOD_GUEST_MIGRATE, params, &r);
+	ret = cli_call(cli, METHOD_GUEST_MIGRATE, cli_forced(cli, params), &r);
 	if (ret == 0 && cli_flag(cli, OPT_NO_WAIT)) {
 		if (!cli_json(cli, &r))
 			fprintf(cli->io->out, "ordered\n");

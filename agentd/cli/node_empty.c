@@ -32,9 +32,16 @@ static bool is_moving(const json_t *guest, int64_t now_us)
 	       strcmp(state, "starting") == 0 || cli_bool(guest, "wants_move") || cli_int(guest, "drains_again_us") > now_us;
 }
 
-/* It is there, or on its way there still. */
+static bool is_pacemakers(const json_t *guest)
+{
+	return strcmp(cli_str(guest, "manager"), "pacemaker") == 0;
+}
+
+/* It is there, or on its way there still. Pacemaker's guests are not waited for. */
 static bool is_at(const json_t *guest, const char *node)
 {
+	if (is_pacemakers(guest))
+		return false;
 	return strcmp(cli_str(guest, "node"), node) == 0 || strcmp(cli_str(json_object_get(guest, "move"), "to"), node) == 0;
 }
 
@@ -49,7 +56,8 @@ static void tell_stuck(const struct reply *r, const char *node, struct buf *text
 		if (!is_at(guest, node))
 			continue;
 		buf_printf(text, "%s%s (%s: %s)", between, cli_str(guest, "name"),
-			   cli_str(guest, "state"), show_reason(guest));
+			   cli_str(guest, "state"),
+			   strcmp(cli_str(guest, "manager"), "nobody") ? show_reason(guest) : "nobody manages it: migrate or stop it yourself");
 		between = ", ";
 	}
 }
@@ -94,6 +102,18 @@ static int wait_alone(struct cli *cli, const char *node, struct reply *r)
 	return ret;
 }
 
+/* "is empty" would be wrong while Pacemaker's guests are there. */
+static const char *outcome(const struct reply *r, const char *node, const char *done)
+{
+	json_t *guest;
+	size_t i;
+
+	json_array_foreach(r->result, i, guest)
+		if (is_pacemakers(guest) && strcmp(cli_str(guest, "node"), node) == 0)
+			return "has no guests of Domus any more, but still some of Pacemaker: put it in standby there";
+	return done;
+}
+
 /* Orders it, and waits for it; @ordered and @done stand behind the node's name. */
 static int empty(struct cli *cli, const char *node, enum method method, json_t *params, const char *ordered, const char *done)
 {
@@ -116,7 +136,7 @@ static int empty(struct cli *cli, const char *node, enum method method, json_t *
 		ret = follow(&f, &r);
 	}
 	if (ret == 0 && !cli_json(cli, &r))
-		fprintf(cli->io->out, "%s %s\n", node, wait ? done : ordered);
+		fprintf(cli->io->out, "%s %s\n", node, wait ? outcome(&r, node, done) : ordered);
 	reply_clear(&r);
 	return ret;
 }

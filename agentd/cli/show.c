@@ -81,6 +81,8 @@ void show_guest_state(struct buf *out, const json_t *guest)
 	else if ((strcmp(state, "stopped") == 0 || strcmp(state, "held") == 0) &&
 		 strcmp(desired, "stopped") != 0)
 		buf_printf(out, ", wanted: %s", desired);
+	if (*cli_str(guest, "manager") && strcmp(cli_str(guest, "manager"), "domus") != 0)
+		buf_printf(out, " (managed by %s)", cli_str(guest, "manager"));
 }
 
 void show_access(struct buf *out, const json_t *volume)

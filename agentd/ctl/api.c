@@ -119,7 +119,8 @@ struct command api_command(struct api *api, const struct call *call, enum comman
 	engine_status(api->engine, &s);
 	STRCPY(c.name, call->params.name);
 	c.as_of = call->params.as_of;
-	snprintf(c.reason, sizeof(c.reason), "ordered by %s on %s", call->peer.user, s.node_name);
+	STRCPY(c.resource, call->params.resource);
+	snprintf(c.reason, sizeof(c.reason), "ordered by %s on %s", c.resource[0] ? "Pacemaker" : call->peer.user, s.node_name);
 	return c;
 }
 

@@ -158,6 +158,7 @@ void api_why(void *ctx, struct call *call)
 	j = call_result(call);
 	jsonw_object(j);
 	jsonw_kv_str(j, "desired", desired_text(g->desired));
+	jsonw_kv_str(j, "manager", manager_text(g->manager));
 	jsonw_kv_str(j, "name", g->name);
 	api_node_json(j, "node", engine_model(api->engine), g->owner.node);
 	api_ready_json(j, g);

@@ -75,7 +75,17 @@ static int settle_uuid(struct api *api, struct guest_spec *spec, struct err *ret
 	return 0;
 }
 
-void api_guest_define(void *ctx, struct call *call)
+/* FNV-1a; never 0. It only has to tell a few files of one guest apart. */
+static uint32_t sum_of(const char *text)
+{
+	uint32_t sum = 2166136261u;
+
+	for (; *text; text++)
+		sum = (sum ^ (uint8_t)*text) * 16777619u;
+	return sum ? sum : 1;
+}
+
+static void order_define(void *ctx, struct call *call, enum command_kind kind)
 {
 	_cleanup_(mem_freep) char *text = params_text(call->params.spec);
 	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
@@ -98,7 +108,9 @@ void api_guest_define(void *ctx, struct call *call)
 	}
 	spec_complete(spec);
 	STRCPY(call->params.name, spec->name);
-	c = api_command(api, call, CMD_GUEST_DEFINE);
+	c = api_command(api, call, kind);
+	c.ok = call->params.force;
+	c.sum = engine_model(api->engine)->level >= 5 ? sum_of(text) : 0;
 	c.guest = guest_of_spec(spec);
 	/* Apply checks this too, but only from level 5 on. */
 	if (nic_check(engine_model(api->engine), c.guest, &err) < 0) {
@@ -109,6 +121,16 @@ void api_guest_define(void *ctx, struct call *call)
 	api_order(api, call, &c);
 }
 
+void api_guest_define(void *ctx, struct call *call)
+{
+	order_define(ctx, call, CMD_GUEST_DEFINE);
+}
+
+void api_resource_define(void *ctx, struct call *call)
+{
+	order_define(ctx, call, CMD_RESOURCE_DEFINE);
+}
+
 void api_guest_undefine(void *ctx, struct call *call)
 {
 	struct command c;
@@ -116,6 +138,7 @@ void api_guest_undefine(void *ctx, struct call *call)
 	if (!api_guest(ctx, call))
 		return;
 	c = api_command(ctx, call, CMD_GUEST_UNDEFINE);
+	c.ok = call->params.force;
 	api_order(ctx, call, &c);
 }
 
@@ -200,7 +223,25 @@ void api_guest_migrate(void *ctx, struct call *call)
 {
 	struct command c = api_command(ctx, call, CMD_GUEST_MIGRATE);
 
+	c.ok = call->params.force;
 	if (api_guest(ctx, call) && wanted_node(ctx, call, &c.node))
+		api_order(ctx, call, &c);
+}
+
+void api_guest_stay(void *ctx, struct call *call)
+{
+	struct command c = api_command(ctx, call, CMD_GUEST_STAY);
+
+	if (api_guest(ctx, call))
+		api_order(ctx, call, &c);
+}
+
+void api_guest_manage(void *ctx, struct call *call)
+{
+	struct command c = api_command(ctx, call, CMD_GUEST_MANAGE);
+
+	STRCPY(c.detail, call->params.to);
+	if (api_guest(ctx, call))
 		api_order(ctx, call, &c);
 }
 

@@ -82,10 +82,12 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_kv_u64(j, "memory_qemu_mib", room_overhead(m, g));
 	jsonw_key(j, "move");
 	move_json(api, g, j);
+	jsonw_kv_str(j, "manager", manager_text(g->manager));
 	jsonw_kv_str(j, "name", g->name);
 	api_node_json(j, "node", m, g->owner.node);
 	api_ready_json(j, g);
 	jsonw_kv_str(j, "reason", last ? last->text : "");
+	jsonw_kv_str(j, "resource", g->resource.name[0] ? g->resource.name : NULL);
 	jsonw_kv_i64(j, "since_us", last ? last->time_us : 0);
 	jsonw_kv_str(j, "state", guest_state_text(g->state));
 	jsonw_kv_u64(j, "vcpus", g->vcpus);

@@ -127,11 +127,12 @@ void api_node_activate(void *ctx, struct call *call)
 	order_node(ctx, call, CMD_NODE_ACTIVATE);
 }
 
+/* Pacemaker's guests do not count: Pacemaker stops them. */
 static bool runs_here(struct api *api, const struct guest *g)
 {
 	struct domain_info info;
 
-	return engine_domain(api->engine, g->name, &info) == 0;
+	return g->manager != MANAGER_PACEMAKER && engine_domain(api->engine, g->name, &info) == 0;
 }
 
 static bool is_empty(struct api *api)

@@ -21,6 +21,8 @@ struct params {
 	char successor[PARAMS_NAME_MAX];
 	char pool[PARAMS_NAME_MAX];
 	char agent[PARAMS_NAME_MAX];
+	char resource[PARAMS_NAME_MAX], address[64];
+	uint64_t downtime_ms;
 	char backend[16];
 	char path[1024], verified_off[1024];
 	char id[96], digest[96];

@@ -141,7 +141,7 @@ static bool body_in(struct command *c, struct wire *w)
 	if (!reads_in(c, w) || !record_in(&command_record, c, w) || !list_in(&command_lists, "params", c, w))
 		return false;
 	guest = wire_u8(w);
-	if (guest > GUEST_RECORD || (guest != NO_GUEST) != (c->kind == CMD_GUEST_DEFINE))
+	if (guest > GUEST_RECORD || (guest != NO_GUEST) != (c->kind == CMD_GUEST_DEFINE || c->kind == CMD_RESOURCE_DEFINE))
 		return false;
 	if (c->kind == CMD_FACTS_SET)
 		return list_in(&command_lists, "facts", c, w) && list_in(&command_lists, "unset", c, w);

@@ -69,10 +69,11 @@ static void begin(struct exec *x, struct local *l, struct mono now)
 /* A paused guest hears nothing, and one whose time is over does not want to. */
 static void ask(struct exec *x, struct local *l, struct mono now)
 {
+	const struct guest *g = model_guest(x->conf.model, l->guest);
 	enum domain_state state = local_state(x, l);
 	struct err err;
 
-	if (!may_end(state) || l->ending)
+	if (!may_end(state) || l->ending || (g && g->manager == MANAGER_PACEMAKER))
 		return;
 	if (!l->down_until.us)
 		begin(x, l, now);
@@ -81,6 +82,17 @@ static void ask(struct exec *x, struct local *l, struct mono now)
 	else if (mono_diff_us(now, l->down_press) >= 0 &&
 		 x->conf.driver.ops->shutdown(x->conf.driver.drv, l->domain, pressed, x, &err) == 0)
 		l->down_press = mono_add(now, PRESS_US);
+}
+
+static bool is_asking(const struct exec *x)
+{
+	struct map_iter it = { 0 };
+	const struct local *l;
+
+	while ((l = map_next(x->locals, &it)))
+		if (l->down_until.us)
+			return true;
+	return false;
 }
 
 static void look(void *ctx)
@@ -92,7 +104,7 @@ static void look(void *ctx)
 
 	while ((l = map_next(x->locals, &it)))
 		ask(x, l, now);
-	if (map_count(x->locals))
+	if (x->down || is_asking(x))
 		env_timer(&x->conf.env, &x->down_timer, LOOK_US, look, x);
 }
 

@@ -117,7 +117,7 @@ static void create(struct job *j, enum access_mode mode, bool incoming)
 		shared[i] = volumes_is_shared(x, &j->tickets.v[i]);
 	}
 	if (incoming && g)
-		x->conf.events->hosts(x->conf.ctx, j->op.node, g->move.from, &hosts);
+		move_hosts(x, g, &hosts);
 	if (incoming && !hosts.n) {
 		job_fail(j, "this node's address is not known to corosync");
 		return;

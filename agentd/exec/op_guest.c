@@ -47,7 +47,7 @@ static void stop_expired(void *ctx)
 static bool ask_to_stop(struct job *j, struct local *l)
 {
 	const struct guest *g = model_guest(j->x->conf.model, j->op.guest);
-	int64_t patience = (g ? (int64_t)g->stop_timeout_s : 0) * US_PER_S;
+	int64_t patience = (g ? (int64_t)guest_stop_timeout_s(g) : 0) * US_PER_S;
 	struct err err;
 	int rc;
 
@@ -71,7 +71,7 @@ static void report_stop(struct job *j)
 	const char *how = j->powered_off ? "it powered itself off" : j->asked ? "" : "it was not asked to power off";
 
 	if (j->expired && !j->powered_off && g)
-		job_report(j, SAY("it did not power off within ", NUM(g->stop_timeout_s), " s, and was killed"));
+		job_report(j, SAY("it did not power off within ", NUM(guest_stop_timeout_s(g)), " s, and was killed"));
 	else
 		job_report(j, how);
 }

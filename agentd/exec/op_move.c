@@ -34,21 +34,31 @@ static int64_t time_left(const struct job *j)
 	return left > SEND_TIME_MAX_US ? SEND_TIME_MAX_US : left;
 }
 
-static uint64_t bytes_per_s(const struct model *m)
+static uint64_t bytes_per_s(const struct model *m, const struct guest *g)
 {
-	uint64_t mib = move_limits(m->rules).mib_per_s;
+	uint64_t mib = g->resource.mib_per_s ? g->resource.mib_per_s : move_limits(m->rules).mib_per_s;
 
 	return mib ? mib << 20 : STREAM_BYTES_PER_S;
 }
 
+void move_hosts(const struct exec *x, const struct guest *g, struct hosts *ret)
+{
+	if (g->resource.target && g->resource.target == g->move.target.node) {
+		ret->n = 1;
+		STRCPY(ret->v[0], g->resource.address);
+	} else {
+		x->conf.events->hosts(x->conf.ctx, g->move.target.node, g->move.from, ret);
+	}
+}
+
 static void begin_send(struct job *j, struct local *l, const struct guest *g)
 {
-	struct send_params params = { .address = g->move.address, .max_bytes_per_s = bytes_per_s(j->x->conf.model),
-				      .downtime_ms = FIRST_DOWNTIME_MS, .deadline_us = time_left(j) };
+	struct send_params params = { .address = g->move.address, .max_bytes_per_s = bytes_per_s(j->x->conf.model, g),
+				      .downtime_ms = g->resource.downtime_ms ? g->resource.downtime_ms : FIRST_DOWNTIME_MS, .deadline_us = time_left(j) };
 	struct hosts hosts;
 	struct err err;
 
-	j->x->conf.events->hosts(j->x->conf.ctx, g->move.target.node, j->op.node, &hosts);
+	move_hosts(j->x, g, &hosts);
 	params.hosts = &hosts;
 	j->asked = true;
 	j->told = env_now(&j->x->conf.env);

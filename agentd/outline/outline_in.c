@@ -291,6 +291,7 @@ static const struct key guest_keys[] = {
 	{ "node", NAME, false },
 	{ "last_node", NAME, false },
 	{ "home", NAME, false },
+	{ "manager", NAME, false },
 	{ "since_us", TIME, false },
 	{ "restart_max", COUNT, false },
 	{ "restart_window_s", COUNT, false },
@@ -398,6 +399,9 @@ static int read_state(struct reading *r, json_t *item, struct guest *g)
 		return FAULT(
 			r,
 			"\"state\" must be running, paused, io-error, stopped, recovering or held");
+	g->manager = manager_parse(key_text(item, "manager", "domus"));
+	if (g->manager == MANAGER_INVALID)
+		return FAULT(r, "\"manager\" must be domus, pacemaker or nobody");
 	if (g->desired == DESIRED_INVALID)
 		return FAULT(r, "\"desired\" must be running, stopped or paused");
 	if (needs_node(g->state) != (node != 0))

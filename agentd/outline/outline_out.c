@@ -165,6 +165,8 @@ static void guest_out(struct jsonw *j, const struct model *m, const struct guest
 	if (model_node(m, g->last_node))
 		jsonw_kv_str(j, "last_node", model_node_name(m, g->last_node));
 	last_move_out(j, g);
+	if (g->manager != MANAGER_DOMUS)
+		jsonw_kv_str(j, "manager", manager_text(g->manager));
 	jsonw_kv_u64(j, "memory_mib", g->memory_mib);
 	jsonw_kv_str(j, "name", g->name);
 	model_json_needs(j, g);

@@ -68,7 +68,8 @@ NODE
 	_going_ is null, or leaves, removed or replaced: a voter that is to be none. _shutdown_ is null, or migrate, stop or wait: what becomes of its guests.
 
 GUEST
-	{name, state, desired, node, memory_mib, vcpus, wants_move, wanted_node, since_us, drains_again_us, reason, ready, move}.
+	{name, state, desired, node, memory_mib, vcpus, wants_move, wanted_node, since_us, drains_again_us, reason, ready, move, manager, resource}.
+	_manager_ is domus, pacemaker or nobody; _resource_ is null or the resource of Pacemaker that gave the last order.
 	_ready_ is null for a guest without guest_agent. _move_ is null or {phase, from, to, sent, loaded, began_us, downtime_ms, total_ms, progress}, and
 	_progress_, which only the source tells, {sent_bytes, total_bytes, remaining_bytes}. _drains_again_us_ is 0, or the time at which a migration away from a
 	drained node is tried again.
@@ -99,7 +100,7 @@ A node
 
 A guest
 	{name, memory_mib, vcpus?, desired?, state?, node?, since_us?, facts?, needs?, restart_max?, restart_window_s?, ran?, guest_agent?, ready?, qcow2_disks?,
-	last_node?, home?, disks?:[{pool, site?}], failed_moves?:[{node, until_us}], failures?:[{node, time_us, start}], last_move?:{total_ms, downtime_ms}}.
+	last_node?, home?, manager?, disks?:[{pool, site?}], failed_moves?:[{node, until_us}], failures?:[{node, time_us, start}], last_move?:{total_ms, downtime_ms}}.
 	_state_ is running (the default for a guest with a node), paused, io-error, stopped (the default for others), recovering or held. What is under way is written as
 	what it will be. _desired_ is running (the default), stopped or paused.
 

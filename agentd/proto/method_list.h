@@ -146,23 +146,51 @@ METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
        "{from, to, total_ms, downtime_ms, index, time_us} of the last migration that succeeded",
        NEEDS(NAME, name))
 METHOD(GUEST_DEFINE, guest_define, "guest.define", OPERATE,
-       "spec: an object as in domus(8), or its text; {index, name}", NEEDS(OBJECT_OR_TEXT, spec))
+       "spec: an object as in domus(8), or its text; {index, name}", NEEDS(OBJECT_OR_TEXT, spec),
+       MAY(BOOL, force))
 METHOD(GUEST_UNDEFINE, guest_undefine, "guest.undefine", OPERATE, "only when it is stopped or held",
-       NEEDS(NAME, name))
+       NEEDS(NAME, name), MAY(BOOL, force))
 METHOD(GUEST_START, guest_start, "guest.start", OPERATE,
        "sets what is wanted; guest.show tells the rest; force: though rules speak against it",
        NEEDS(NAME, name), MAY_AS(NODE, "on", node), MAY(BOOL, force), AS_OF)
 METHOD(GUEST_STOP, guest_stop, "guest.stop", OPERATE, "likewise; now: without asking the guest",
-       NEEDS(NAME, name), MAY(BOOL, now))
-METHOD(GUEST_PAUSE, guest_pause, "guest.pause", OPERATE, "likewise", NEEDS(NAME, name))
-METHOD(GUEST_RESUME, guest_resume, "guest.resume", OPERATE, "likewise", NEEDS(NAME, name))
+       NEEDS(NAME, name), MAY(BOOL, now), MAY(BOOL, force))
+METHOD(GUEST_PAUSE, guest_pause, "guest.pause", OPERATE, "likewise", NEEDS(NAME, name),
+       MAY(BOOL, force))
+METHOD(GUEST_RESUME, guest_resume, "guest.resume", OPERATE, "likewise", NEEDS(NAME, name),
+       MAY(BOOL, force))
 METHOD(GUEST_MIGRATE, guest_migrate, "guest.migrate", OPERATE, "likewise", NEEDS(NAME, name),
-       MAY_AS(NODE, "to", node), AS_OF)
+       MAY_AS(NODE, "to", node), AS_OF, MAY(BOOL, force))
+METHOD(GUEST_STAY, guest_stay, "guest.stay", OPERATE,
+       "cancels its migration, unless that is handed over", NEEDS(NAME, name))
+METHOD(GUEST_MANAGE, guest_manage, "guest.manage", OPERATE,
+       "manager: domus, pacemaker or nobody. Orders for Pacemaker's guests need force",
+       NEEDS(NAME, name), NEEDS_AS(NAME, "manager", to))
 METHOD(GUEST_CLEAR, guest_clear, "guest.clear", OPERATE,
        "forgets its failures; a held one is tried anew", NEEDS(NAME, name))
 METHOD(GUEST_CONSOLE, guest_console, "guest.console", OPERATE,
        "{node, here, path}: of the serial console's socket, when it is on the node that is asked",
        NEEDS(NAME, name))
+
+METHOD(RESOURCE_DEFINE, resource_define, "resource.define", ROOT,
+       "as guest.define, for a resource of Pacemaker; a text that has defined the guest before is "
+       "ignored",
+       NEEDS(TEXT, resource), NEEDS(OBJECT_OR_TEXT, spec))
+METHOD(RESOURCE_START, resource_start, "resource.start", ROOT,
+       "starts the guest on the node that is asked; refused while it has another owner",
+       NEEDS(TEXT, resource), NEEDS(NAME, name))
+METHOD(RESOURCE_STOP, resource_stop, "resource.stop", ROOT,
+       "stops the guest if it is on the node that is asked, or cancels its way there",
+       NEEDS(TEXT, resource), NEEDS(NAME, name), MAY_NUMBER_AS("timeout_s", size, 0, 86400))
+METHOD(RESOURCE_MIGRATE, resource_migrate, "resource.migrate", ROOT,
+       "to that node, or the one that is asked; address: where it receives, as numbers",
+       NEEDS(TEXT, resource), NEEDS(NAME, name), MAY_AS(NODE, "to", node),
+       MAY_NUMBER_AS("mib_per_s", size, 0, 1000000), MAY_NUMBER(downtime_ms, 0, 5000),
+       MAY(TEXT, address))
+METHOD(RESOURCE_SHOW, resource_show, "resource.show", READ,
+       "{name, state, place, manager, resource, ready, reason} of the guest, or of the one that "
+       "the resource has; place: here, coming, elsewhere (that node answers), silent or nowhere",
+       MAY(TEXT, resource), MAY(NAME, name))
 
 METHOD(POLICY_HISTORY, policy_history, "policy.history", READ,
        "[{by, index, time_us}], the newest last: that one is in force")

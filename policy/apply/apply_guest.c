@@ -133,6 +133,8 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 
 	if (!c->guest)
 		return err_set(ret_err, -EINVAL, "define: no guest is given");
+	if (apply_check_manager(model_guest(m, c->guest->name), c, ret_err) < 0)
+		return -EBUSY;
 	rc = check_definition(m, c->guest, ret_err);
 	if (rc < 0)
 		return rc;
@@ -146,6 +148,7 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 	}
 	take_definition(g, c->guest);
 	lookup_add_guest(m, g);
+	guest_keep_sum(g, c->sum);
 	guest_note(m, g, apply_signed(m, c, "defined").text);
 	return 0;
 }
@@ -156,6 +159,8 @@ int apply_guest_undefine(struct model *m, const struct command *c, struct err *r
 
 	if (!g)
 		return -ENOENT;
+	if (apply_check_manager(g, c, ret_err) < 0)
+		return -EBUSY;
 	if (g->state != GUEST_HELD && (g->state != GUEST_STOPPED || g->desired != DESIRED_STOPPED))
 		return err_set(ret_err, -EBUSY, "undefine %s: it is %s: stop it first", g->name,
 			       guest_state_text(g->state));

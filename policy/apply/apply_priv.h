@@ -67,6 +67,11 @@ int apply_check_grant(const struct model *m, const struct guest *g, const struct
 /* As apply_wanted, for events that name the person from level 5 on only. @what may be "". */
 struct line apply_signed(const struct model *m, const struct command *c, const char *what);
 
+/* apply_manager.c: -EBUSY for an order of the side that does not manage @g, which may be NULL. */
+int apply_check_manager(const struct guest *g, const struct command *c, struct err *ret_err);
+/* The file with this sum is the guest's present definition; 0: the sum is not known. */
+void guest_keep_sum(struct guest *g, uint32_t sum);
+
 /* apply_sites.c: @node has made or opened @v, so @v lies in the site that this node finds. */
 void volume_found_at(struct model *m, struct volume *v, uint32_t node);
 void guest_volumes_found(struct model *m, const struct guest *g);

@@ -61,7 +61,7 @@ static int check_fits(const struct model *m, const struct guest *g, const struct
 	if (!node)
 		return err_set(ret_err, -ENOSPC, "start %s: it fits on no node: %s", g->name, why);
 	planner_promise(p, g->name, node);
-	if (c->ok || reserve_check(p, m->rules, &reserved) == 0)
+	if (c->ok || c->resource[0] || reserve_check(p, m->rules, &reserved) == 0)
 		return 0;
 	return reserve_refuse(&reserved, SAY("start ", g->name), "starts it", ret_err);
 }
@@ -182,6 +182,8 @@ int apply_guest_want(struct model *m, const struct command *c, struct err *ret_e
 		return -ENOENT;
 	if (c->desired < 0 || c->desired >= DESIRED_MAX)
 		return err_set(ret_err, -EINVAL, "guest %s: no such wish", c->name);
+	if (apply_check_manager(g, c, ret_err) < 0)
+		return -EBUSY;
 	return wants[c->desired](m, g, c, ret_err);
 }
 
@@ -286,6 +288,8 @@ int apply_guest_migrate(struct model *m, const struct command *c, struct err *re
 
 	if (!g)
 		return -ENOENT;
+	if (apply_check_manager(g, c, ret_err) < 0)
+		return -EBUSY;
 	rc = check_movable(m, g, ret_err);
 	if (rc == 0 && c->node)
 		rc = check_target(m, g, c->node, ret_err);

@@ -228,6 +228,11 @@ void guest_process_gone(struct model *m, struct guest *g, const char *why)
 	uint32_t node = g->owner.node;
 	bool waits = g->state == GUEST_STOPPING && g->desired != DESIRED_STOPPED && shutdown_is_awaited(m, node);
 
+	if (g->manager != MANAGER_DOMUS && g->desired != DESIRED_STOPPED) {
+		g->desired = DESIRED_STOPPED;
+		guest_happens(m, g, EV_OVER, SAY(why, "; not restarted: its manager is ", manager_text(g->manager)), NULL);
+		return;
+	}
 	guest_happens(m, g, g->desired == DESIRED_STOPPED ? EV_OVER : EV_AGAIN, why, NULL);
 	if (waits)
 		g->wanted_node = node;

@@ -77,7 +77,8 @@ static int64_t patience(enum op_kind kind, const struct guest *g)
 	case OP_FENCE:
 		return conf->fence_deadline_us;
 	case OP_STOP:
-		return conf->start_deadline_us + (g ? (int64_t)g->stop_timeout_s * US_PER_S : 0);
+		return conf->start_deadline_us +
+		       (g ? (int64_t)guest_stop_timeout_s(g) * US_PER_S : 0);
 	default:
 		return conf->start_deadline_us;
 	}

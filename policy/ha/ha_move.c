@@ -19,7 +19,7 @@ static const char *why_cancel(struct ha_round *r, const struct guest *g)
 	const struct operation *op = model_operation(r->m, g->operation);
 
 	if (g->desired == DESIRED_STOPPED)
-		return "a person wants it stopped";
+		return g->manager == MANAGER_PACEMAKER ? "it is to stop" : "a person wants it stopped";
 	if (!owner_online(r->m, &g->move.target))
 		return "the target is not there any more";
 	if (to->shutdown || to->fence_wanted || to->fence_operation)
@@ -61,7 +61,8 @@ void ha_moves_hand_over(struct ha_round *r)
 bool ha_may_move(const struct ha_round *r, const struct guest *g)
 {
 	return g->state == GUEST_RUNNING && g->desired == DESIRED_RUNNING && !g->operation && owner_online(r->m, &g->owner) &&
-	       !ha_fenced_now(r, g->owner.node) && !ha_is_to_stop(r, g) && !model_busy_volume(r->m, g);
+	       !ha_fenced_now(r, g->owner.node) && !ha_is_to_stop(r, g) && !model_busy_volume(r->m, g) &&
+	       (g->manager == MANAGER_DOMUS || g->wants_move);
 }
 
 void ha_move(struct ha_round *r, const struct guest *g, uint32_t node, const char *what, const char *why)
@@ -128,7 +129,7 @@ static void begin_wanted(struct ha_round *r, const struct guest *g)
 	if (limit)
 		wait_for_others(r, g, limit);
 	else if (node)
-		ha_move(r, g, node, "a person wants it", why);
+		ha_move(r, g, node, SAY(ha_orderer(g), " wants it"), why);
 	else
 		ha_order_guest(r, CMD_MOVE_REFUSE, g,
 			       SAY("migration refused: it fits on no other node: ", why));
@@ -153,7 +154,7 @@ static bool is_drained(const struct ha_round *r, const struct guest *g)
 {
 	const struct node *n = r->empties ? model_node(r->m, g->owner.node) : NULL;
 
-	return n && ha_gives_away(n) && node_owns(n, g) && !ha_is_to_stop(r, g);
+	return n && ha_gives_away(n) && node_owns(n, g) && g->manager == MANAGER_DOMUS && !ha_is_to_stop(r, g);
 }
 
 void ha_make_room(struct ha_round *r, const struct plan_step *s)

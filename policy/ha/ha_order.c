@@ -35,7 +35,7 @@ bool ha_delay_for_order(struct ha_round *r, const struct guest *g)
 	const struct rule *rule;
 	const struct guest *first;
 
-	if (!r->m->rules)
+	if (!r->m->rules || g->manager == MANAGER_PACEMAKER)
 		return false;
 	vec_each(rule, &r->m->rules->v) {
 		if (rule->kind != RULE_ORDER || !set_holds(rule->after, g))
@@ -65,7 +65,7 @@ bool ha_stops_later(const struct ha_round *r, const struct guest *g)
 {
 	const struct rule *rule;
 
-	if (!r->m->rules || g->stop_now)
+	if (!r->m->rules || g->stop_now || g->manager == MANAGER_PACEMAKER)
 		return false;
 	vec_each(rule, &r->m->rules->v)
 		if (rule->kind == RULE_ORDER && rule->until != UNTIL_STOPPED && set_holds(rule->guests, g) && is_needed(r, rule, g))

@@ -34,9 +34,7 @@ static void stop_standing(struct ha_round *r, const struct guest *g)
 	if (!ha_is_to_stop(r, g) || ha_stops_later(r, g))
 		return;
 	if (g->desired == DESIRED_STOPPED)
-		order_stop(r, g, g->stop_now,
-			   g->stop_now ? "a person wants it stopped at once"
-				       : "a person wants it stopped");
+		order_stop(r, g, g->stop_now, SAY(ha_orderer(g), " wants it stopped", g->stop_now ? " at once" : ""));
 	else
 		order_stop(r, g, false, ha_why_leaves(r, g).text);
 }

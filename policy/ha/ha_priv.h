@@ -76,6 +76,11 @@ bool ha_executor_gone(const struct ha_round *r, const struct operation *op);
 typedef void ha_guest_fn(struct ha_round *r, const struct guest *g);
 void ha_each_guest(struct ha_round *r, enum guest_state state, ha_guest_fn *fn);
 
+static inline const char *ha_orderer(const struct guest *g)
+{
+	return g->manager == MANAGER_PACEMAKER ? "its last order" : "a person";
+}
+
 /* An arbiter that owns a guest was none when it came to it. */
 bool ha_gives_away(const struct node *n);
 /* Whether a migration of it could begin now. */

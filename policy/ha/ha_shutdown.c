@@ -7,7 +7,8 @@
 
 bool ha_is_to_stop(const struct ha_round *r, const struct guest *g)
 {
-	return g->desired == DESIRED_STOPPED || (r->shuts_down && shutdown_stops(r->m, g));
+	return g->desired == DESIRED_STOPPED ||
+	       (r->shuts_down && g->manager != MANAGER_PACEMAKER && shutdown_stops(r->m, g));
 }
 
 struct line ha_why_leaves(struct ha_round *r, const struct guest *g)

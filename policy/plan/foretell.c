@@ -102,7 +102,8 @@ static void note_after(struct play *p)
 			continue;
 		f->after = now->owner.node;
 		f->state = now->state;
-		f->left = play_is_down(now);
+		f->manager = now->manager;
+		f->left = play_is_down(now) || (now->manager == MANAGER_NOBODY && f->before && !f->after);
 		f->stays = is_on_drained(p, now);
 		if (f->left && p->out->majority.missing)
 			STRCPY(f->why, "no guest is started without the majority");

@@ -17,8 +17,8 @@ static bool has_failed_at(const struct planner *p, const struct guest *g, uint32
 /* Now, or when it has started. A guest on a closed node is the business of a drain or a recovery. */
 static bool can_migrate(const struct planner *p, const struct planner_guest *g)
 {
-	return !p->nodes.v[g->at].closed && g->record->desired == DESIRED_RUNNING &&
-	       g->record->state != GUEST_IO_ERROR;
+	return !p->nodes.v[g->at].closed && g->record->manager == MANAGER_DOMUS &&
+	       g->record->desired == DESIRED_RUNNING && g->record->state != GUEST_IO_ERROR;
 }
 
 static uint32_t choose(struct planner *p, const planner_guests *who, bool anew)

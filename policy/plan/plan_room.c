@@ -136,7 +136,7 @@ bool plan_movable(const struct planner *p, const struct planner_guest *g)
 	const struct node *n = g->at == NOWHERE ? NULL : p->nodes.v[g->at].record;
 
 	return r->state == GUEST_RUNNING && r->desired == DESIRED_RUNNING && !r->operation && !r->wants_move && g->to == NOWHERE &&
-	       n && node_online(n) && owner_is(&r->owner, n->id, &n->incarnation);
+	       r->manager == MANAGER_DOMUS && n && node_online(n) && owner_is(&r->owner, n->id, &n->incarnation);
 }
 
 static bool is_tied(const struct planner *p, const struct planner_guest *g)

@@ -33,6 +33,10 @@ static const char *const arguments[][2] = {
 	{ "ledger export", "x.json" },
 	{ "ledger import", "x.json" },
 	{ "ledger force", "--verified-off n1" },
+	{ "resource read", "guest.json" },
+	{ "resource end", "x 0 1" },
+	{ "resource stop", "x x 1" },
+	{ "resource migrate", "x x 0 0" },
 };
 
 struct agent {
@@ -111,7 +115,7 @@ static void expect_json(const char *line)
 	fclose(io.out);
 	root = json_loadb(out, len, 0, NULL);
 	/* image describe prints a definition, and asks no agent. */
-	if (code || !json_object_get(root, agent.canned.index ? "result" : "name"))
+	if (code || !json_object_get(root, strstr(line, "image describe") ? "name" : "result"))
 		fail_msg("domus %s: exit %d:\n%s", line, code, out);
 	json_decref(root);
 }
@@ -136,6 +140,8 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 	if (noun->verbs == cli_import_verbs)
 		return;
 	buf_printf(&line, "%s %s", noun->name, verb->name);
+	if (!strcmp(buf_cstr(&line), "resource probe")) /* needs a process: test_ocf.py has one */
+		return;
 	add_arguments(verb, &line);
 	buf_str(&line, verb->options & OPT(YES) ? " --json --yes" : " --json");
 	expect_json(buf_cstr(&line));
@@ -153,6 +159,8 @@ static void test_every_verb(void **state)
 	(void)state;
 	assert_int_equal(chdir(dir), 0);
 	kit_write("x", "prefer x on node n2 weight 1\n");
+	assert_int_equal(setenv("DOMUS_RUN_DIR", dir, 1), 0);
+	kit_write("guest.json", "{\"name\":\"x\",\"memory_mib\":128}");
 	kit_write("x.ovf",
 		  "<Envelope><VirtualSystem><Item><ResourceType>4</ResourceType>"
 		  "<VirtualQuantity>256</VirtualQuantity></Item>"

@@ -43,6 +43,8 @@ static void fill_guest_lists(struct guest *g)
 	EMPTY(g->needs);
 	EMPTY(g->facts);
 	EMPTY(g->failures);
+	EMPTY(g->sums);
+	vec_push(&g->sums, 7);
 	EMPTY(g->misses);
 	EMPTY(g->reasons);
 	vec_push(&g->volumes, v);
@@ -61,6 +63,9 @@ static void fill_guest(struct model *m)
 	g->spec = mem_strdup("{}");
 	g->on_poweroff = g->on_reboot = g->on_crash = AFTER_RESTART;
 	g->desired = DESIRED_PAUSED;
+	g->manager = MANAGER_NOBODY;
+	STRCPY(g->resource.name, "vm-web1");
+	STRCPY(g->resource.address, "10.0.1.1");
 	g->state = g->before_loss = GUEST_HELD;
 	g->move.phase = MOVE_ACTIVATING;
 	STRCPY(g->move.address, "10.0.0.1");

@@ -73,6 +73,8 @@ static void some_history(struct model *m, struct guest *g, uint64_t *seed)
 		vec_push(&g->misses, (struct move_miss){ n->id, 1, maybe_time(seed) });
 	if (m->level >= 5 && maybe(seed))
 		g->home = n->id;
+	if (m->level >= 5)
+		g->manager = (enum manager)crowd_random(seed, MANAGER_MAX);
 	if (g->owner.node && maybe(seed))
 		vec_push(&g->reasons, (struct reason){ .index = g->owner.epoch,
 						       .time_us = 1 + maybe_time(seed) });

@@ -1,0 +1,216 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus resource: what Pacemaker's resource agents call. Orders return when they are agreed on, and
+ * answers are words that a shell can read. */
+#include "cli.h"
+
+#include "hypervisor/by_hand.h"
+#include "text.h"
+
+#include <stdlib.h>
+
+#define SPEC_MAX   (64 * 1024)
+#define NUMBER_MAX 1000000
+#define WAIT_MS    1000
+
+static const struct reply no_agent = { .age_ms = -1 };
+
+/* Reads @n numbers from the argument @first on. 0, or the exit code. */
+static int read_numbers(struct cli *cli, int first, int n, unsigned *ret)
+{
+	for (int i = 0; i < n; i++) {
+		const char *text = cli->args[first + i];
+		char *end;
+		unsigned long value = strtoul(text, &end, 10);
+
+		if (end == text || *end || value > NUMBER_MAX)
+			return cli_error(cli, EXIT_USAGE, "%s is no number from 0 to %d", text,
+					 NUMBER_MAX);
+		ret[i] = (unsigned)value;
+	}
+	return 0;
+}
+
+/* Takes over @result. True when --json has asked for it. */
+static bool print_json(struct cli *cli, json_t *result)
+{
+	if (cli_flag(cli, OPT_JSON))
+		cli_print_json(cli, &no_agent, result);
+	json_decref(result);
+	return cli_flag(cli, OPT_JSON);
+}
+
+/* ---- without the agent ---- */
+
+static int run_read(struct cli *cli)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	struct err err;
+	int rc = cli_read_file(cli, cli->args[0], SPEC_MAX, &text);
+
+	if (rc)
+		return rc;
+	if (spec_parse(buf_cstr(&text), text.len, &spec, &err) < 0)
+		return cli_error(
+			cli, EXIT_USAGE, "%s is no definition of a Domus guest: %s", cli->args[0],
+			strchr(buf_cstr(&text), '{')
+				? err.text
+				: "it is not JSON; 'domus import pacemaker' writes definitions");
+	if (!print_json(cli, json_pack("{s:s, s:i, s:i}", "name", spec->name, "vcpus",
+				       (int)spec->vcpus, "memory_mib", (int)spec->memory_mib)))
+		fprintf(cli->io->out, "%s %u %u\n", spec->name, spec->vcpus, spec->memory_mib);
+	return 0;
+}
+
+static const char *records_dir(struct buf *ret)
+{
+	buf_printf(ret, "%s/guests", getenv("DOMUS_RUN_DIR") ?: "/run/domus");
+	return buf_cstr(ret);
+}
+
+static int run_probe(struct cli *cli)
+{
+	_cleanup_(buf_free) struct buf dir = { 0 };
+	struct qemu_record record;
+	struct err err;
+	int rc = by_hand_find(records_dir(&dir), cli->args[0], &record, &err);
+
+	if (rc == -ESRCH)
+		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
+				 "%s has no process on this host", cli->args[0]);
+	if (rc < 0)
+		return cli_error(cli, 1, "%s", err.text);
+	if (!print_json(cli, json_pack("{s:i}", "pid", record.pid)))
+		fprintf(cli->io->out, "%d\n", record.pid);
+	return 0;
+}
+
+static int run_end(struct cli *cli)
+{
+	_cleanup_(buf_free) struct buf dir = { 0 };
+	unsigned seconds[2] = { 0 };
+	struct qemu_record record;
+	struct err err;
+	int rc = read_numbers(cli, 1, 2, seconds);
+
+	if (rc)
+		return rc;
+	rc = by_hand_find(records_dir(&dir), cli->args[0], &record, &err);
+	if (rc == 0)
+		rc = by_hand_end(buf_cstr(&dir), &record, seconds[0], seconds[1], &err);
+	if (rc < 0 && rc != -ESRCH)
+		return cli_error(cli, 1, "%s", err.text);
+	print_json(cli, json_pack("{s:b}", "was_there", rc == 0));
+	return 0;
+}
+
+/* ---- through the agent ---- */
+
+/* "-" is the guest that the resource has. */
+static json_t *params_of(const struct cli *cli)
+{
+	return json_pack("{s:s, s:s*}", "resource", cli->args[0], "name",
+			 strcmp(cli->args[1], "-") ? cli->args[1] : NULL);
+}
+
+static void print_words(struct cli *cli, const struct reply *r)
+{
+	_cleanup_(buf_free) struct buf line = { 0 }, safe = { 0 };
+	const json_t *g = r->result;
+
+	buf_printf(&line, "%llu %s %s %s %s %s %s %s %s", (unsigned long long)r->index,
+		   r->current ? "current" : "old", cli_str(g, "name"), cli_str(g, "state"),
+		   cli_str(g, "place"), cli_str(g, "manager"),
+		   *cli_str(g, "resource") ? cli_str(g, "resource") : "-",
+		   json_is_false(json_object_get(g, "ready")) ? "unready" : "ready",
+		   cli_str(g, "reason"));
+	text_safe(&safe, buf_cstr(&line));
+	fprintf(cli->io->out, "%s\n", buf_cstr(&safe));
+}
+
+static int run_show(struct cli *cli)
+{
+	struct reply r = { 0 };
+	int rc = 0;
+
+	if (cli->n_args > 2)
+		rc = cli_call(cli, METHOD_EVENTS_WAIT,
+			      json_pack("{s:I, s:I, s:i}", "after", (json_int_t)INT64_MAX, "index",
+					(json_int_t)atoll(cli->args[2]), "timeout_ms", WAIT_MS),
+			      &r);
+	reply_clear(&r);
+	if (rc)
+		return rc;
+	rc = cli_call(cli, METHOD_RESOURCE_SHOW, params_of(cli), &r);
+	if (rc == 0 && !cli_json(cli, &r))
+		print_words(cli, &r);
+	reply_clear(&r);
+	return rc;
+}
+
+static int run_define(struct cli *cli)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+	int rc = cli_read_file(cli, cli->args[1], SPEC_MAX, &text);
+
+	return rc ? rc
+		  : cli_order(cli, METHOD_RESOURCE_DEFINE,
+			      json_pack("{s:s, s:s}", "resource", cli->args[0], "spec",
+					buf_cstr(&text)),
+			      NULL);
+}
+
+static int run_start(struct cli *cli)
+{
+	return cli_order(cli, METHOD_RESOURCE_START, params_of(cli), NULL);
+}
+
+static int run_stop(struct cli *cli)
+{
+	unsigned seconds = 0;
+	int rc = read_numbers(cli, 2, 1, &seconds);
+	json_t *params;
+
+	if (rc)
+		return rc;
+	params = params_of(cli);
+	json_object_set_new(params, "timeout_s", json_integer(seconds));
+	return cli_order(cli, METHOD_RESOURCE_STOP, params, NULL);
+}
+
+static int run_migrate(struct cli *cli)
+{
+	unsigned limits[2] = { 0 };
+	int rc = read_numbers(cli, 2, 2, limits);
+	json_t *params;
+
+	if (rc)
+		return rc;
+	params = params_of(cli);
+	json_object_set_new(params, "mib_per_s", json_integer(limits[0]));
+	json_object_set_new(params, "downtime_ms", json_integer(limits[1]));
+	if (cli->n_args > 4)
+		json_object_set_new(params, "to", json_string(cli->args[4]));
+	if (cli->n_args > 5)
+		json_object_set_new(params, "address", json_string(cli->args[5]));
+	return cli_order(cli, METHOD_RESOURCE_MIGRATE, params, NULL);
+}
+
+const struct cli_verb cli_resource_verbs[] = {
+	{ "read", "FILE", 1, 1, 0, "a definition's name, processors and memory; needs no agent",
+	  run_read, 0 },
+	{ "probe", "GUEST", 1, 1, 0, "the pid of the guest's process here; needs no agent",
+	  run_probe, 0 },
+	{ "end", "GUEST GRACE WAIT", 3, 3, 0, "power button, then kill, here; needs no agent",
+	  run_end, 0 },
+	{ "show", "RESOURCE GUEST|- [INDEX]", 2, 3, 0, "the guest in one line of words", run_show,
+	  0 },
+	{ "define", "RESOURCE FILE", 2, 2, 0, "define the guest, unless the file is an old copy",
+	  run_define, 0 },
+	{ "start", "RESOURCE GUEST", 2, 2, 0, "order its start on this node", run_start, 0 },
+	{ "stop", "RESOURCE GUEST GRACE", 3, 3, 0, "order its stop, if it is on this node",
+	  run_stop, 0 },
+	{ "migrate", "RESOURCE GUEST SPEED DOWNTIME [NODE [ADDRESS]]", 4, 6, 0,
+	  "order its migration", run_migrate, 0 },
+	{ 0 }
+};

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A guest's process on this host, found and ended without the agent: Pacemaker must be able to ask
+ * and to stop at any time. Nothing here starts or continues a guest. All calls block; they are not
+ * for the agent's loop. */
+#ifndef DOMUS_HYPERVISOR_BY_HAND_H
+#define DOMUS_HYPERVISOR_BY_HAND_H
+
+#include "qemu_record.h"
+
+/*
+ * Looks through the run records in @dir for a living process of the guest @name. 0 and its record;
+ * -ESRCH: there certainly is none. Any other error: that cannot be told, and @ret_err says why.
+ */
+int by_hand_find(const char *dir, const char *name, struct qemu_record *ret, struct err *ret_err);
+
+/*
+ * Presses the guest's power button, and kills the process when the guest has powered off, cannot
+ * hear, or has had @grace_s seconds. 0 when it is gone; -ETIMEDOUT when it is still there @kill_s
+ * seconds after the kill. The agent cleans up and reports the end when it can.
+ */
+int by_hand_end(const char *dir, const struct qemu_record *record, unsigned grace_s,
+		unsigned kill_s, struct err *ret_err);
+
+#endif

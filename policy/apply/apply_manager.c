@@ -1,0 +1,156 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Guests that Domus does not manage: which side may give orders, and the orders of Pacemaker's
+ * resources. Each becomes an ordinary wish, so ownership is guarded as for all guests. */
+#include "apply_priv.h"
+
+int apply_check_manager(const struct guest *g, const struct command *c, struct err *ret_err)
+{
+	if (!g)
+		return 0;
+	if (!c->resource[0] && g->manager == MANAGER_PACEMAKER && !c->ok)
+		return err_set(ret_err, -EBUSY,
+			       "%s is managed by Pacemaker: give the order there, or add --force",
+			       g->name);
+	if (c->resource[0] && g->manager != MANAGER_PACEMAKER)
+		return err_set(
+			ret_err, -EBUSY,
+			"%s is managed by %s: hand it over with: domus guest manage %s pacemaker",
+			g->name, manager_text(g->manager), g->name);
+	if (c->resource[0] && g->resource.name[0] && strcmp(g->resource.name, c->resource) != 0 &&
+	    g->desired != DESIRED_STOPPED)
+		return err_set(
+			ret_err, -EBUSY,
+			"%s runs as the resource %s already: delete one of the two resources",
+			g->name, g->resource.name);
+	return 0;
+}
+
+int apply_guest_manage(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = apply_find_guest(m, c->name, ret_err);
+	struct command stop = { .desired = DESIRED_STOPPED, .ok = true };
+	enum manager manager = manager_parse(c->detail);
+
+	if (!g)
+		return -ENOENT;
+	if (manager == MANAGER_INVALID)
+		return err_set(ret_err, -EINVAL,
+			       "a guest's manager is domus, pacemaker or nobody, not %s",
+			       c->detail);
+	if (manager == g->manager && !g->resource.name[0])
+		return 0;
+	g->manager = manager;
+	g->resource = (struct guest_resource){ 0 };
+	guest_note(m, g, apply_wanted(c, SAY("is managed by ", manager_text(manager))).text);
+	if (manager == MANAGER_DOMUS || g->owner.node)
+		return 0;
+	/* A guest that was waiting to start is not Domus's to start any more. */
+	STRCPY(stop.name, g->name);
+	return apply_guest_want(m, &stop, ret_err);
+}
+
+int apply_guest_stay(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = apply_find_guest(m, c->name, ret_err);
+	struct command cancel = *c;
+
+	if (!g)
+		return -ENOENT;
+	if (!g->wants_move && !guest_coming_to(g))
+		return err_set(ret_err, -EINVAL,
+			       "%s has no migration that could still be cancelled", g->name);
+	STRCPY(cancel.reason, apply_wanted(c, "the migration is cancelled").text);
+	return (g->wants_move ? apply_move_refuse : apply_move_cancel)(m, &cancel, ret_err);
+}
+
+void guest_keep_sum(struct guest *g, uint32_t sum)
+{
+	if (!sum)
+		return;
+	vec_drop(&g->sums, sum);
+	if (g->sums.n == MODEL_SUMS_MAX)
+		vec_remove(&g->sums, 0);
+	vec_push(&g->sums, sum);
+}
+
+int apply_resource_define(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = model_guest(m, c->name);
+	int rc = apply_check_manager(g, c, ret_err);
+
+	if (rc < 0)
+		return rc;
+	for (size_t i = 0; g && i < g->sums.n; i++) {
+		if (g->sums.v[i] != c->sum)
+			continue;
+		if (i + 1 < g->sums.n)
+			guest_note(
+				m, g,
+				apply_wanted(c, "keeps its definition: the file is an older copy")
+					.text);
+		return 0;
+	}
+	rc = apply_guest_define(m, c, ret_err);
+	if (rc == 0)
+		model_guest(m, c->guest->name)->manager = MANAGER_PACEMAKER;
+	return rc;
+}
+
+/* Carries out @as, and binds the guest to the resource that has ordered it. */
+static int order_as(struct model *m, const struct command *as, apply_fn *apply, struct err *ret_err)
+{
+	int rc = apply(m, as, ret_err);
+
+	if (rc == 0)
+		STRCPY(model_guest(m, as->name)->resource.name, as->resource);
+	return rc;
+}
+
+int apply_resource_start(struct model *m, const struct command *c, struct err *ret_err)
+{
+	const struct guest *g = model_guest(m, c->name);
+	struct command want = *c;
+
+	if (g && g->owner.node &&
+	    (g->owner.node != c->node || g->state == GUEST_LOST || g->state == GUEST_STOPPING))
+		return err_set(ret_err, -EBUSY, "%s is still %s on %s", g->name,
+			       guest_state_text(g->state), model_node_name(m, g->owner.node));
+	want.desired = DESIRED_RUNNING;
+	return order_as(m, &want, apply_guest_want, ret_err);
+}
+
+/* Pacemaker stops a resource on each node where it may be: that must not end it on another one. */
+int apply_resource_stop(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = apply_find_guest(m, c->name, ret_err);
+	int rc = g ? apply_check_manager(g, c, ret_err) : -ENOENT;
+	struct command want = *c;
+
+	if (rc < 0)
+		return rc;
+	if (c->node == (g->wants_move ? g->wanted_node : guest_coming_to(g)))
+		return apply_guest_stay(m, c, ret_err);
+	if (c->node != (g->owner.node ? g->owner.node : g->wanted_node))
+		return 0;
+	g->resource.stop_timeout_s = (uint32_t)c->size;
+	want.desired = DESIRED_STOPPED;
+	want.stop_now = c->size == 0;
+	return order_as(m, &want, apply_guest_want, ret_err);
+}
+
+int apply_resource_migrate(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = model_guest(m, c->name);
+	struct command migrate = *c;
+	int rc;
+
+	migrate.kind = CMD_GUEST_MIGRATE;
+	rc = order_as(m, &migrate, apply_guest_migrate, ret_err);
+	if (rc < 0)
+		return rc;
+	g->resource.mib_per_s = (uint32_t)c->size;
+	g->resource.downtime_ms = c->downtime_ms;
+	g->resource.target = c->detail[0] ? c->node : 0;
+	STRCPY(g->resource.address, c->detail);
+	return 0;
+}
