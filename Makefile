@@ -58,7 +58,7 @@ endif
 .PHONY: all check check-all check-unit check-lab lab-rest unit demo lint golden bench install clean deps FORCE
 
 RULES := $(wildcard policy/rules.mk storage/rules.mk hypervisor/rules.mk agentd/rules.mk \
-	agentd/*/rules.mk tests/*/rules.mk packaging/rules.mk)
+	agentd/*/rules.mk tests/*/rules.mk packaging/rules.mk resource-agents/rules.mk)
 include $(RULES)
 DEMO ?= tests/lab/demo.py
 
@@ -220,7 +220,7 @@ demo: deps
 bench: $(BENCHES)
 
 # storage/storage.7.scd is installed as domus-storage(7), agentd/cli/domus.8.scd as domus(8).
-PAGES := $(foreach m,$(MANUALS),$(B)/man/$(if $(filter domus%,$(notdir $m)),,domus-)$(basename $(notdir $m)))
+PAGES := $(foreach m,$(MANUALS),$(B)/man/$(if $(filter domus% ocf_%,$(notdir $m)),,domus-)$(basename $(notdir $m)))
 vpath %.scd $(sort $(dir $(MANUALS)))
 # One that cannot be read would be found out by whoever installs it.
 lint: $(PAGES)

@@ -2,11 +2,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # Debian packages that building, testing and the lab need.
 #
-#	deps.sh check [model|fuzz|vm|mapping]	names what is missing; status 1 if anything is
-#	deps.sh install [model|fuzz|vm|mapping]	installs it as root, else prints the command that does
+#	deps.sh check [model|fuzz|vm|mapping|ocf]	names what is missing; status 1 if anything is
+#	deps.sh install [model|fuzz|vm|mapping|ocf]	installs it as root, else prints the command that does
 #
-# With the word model: what make model needs, and nothing else. With fuzz, vm, mapping: what make fuzz, make
-# check-vm and make bench-mapping need beyond the rest.
+# With the word model: what make model needs, and nothing else. With fuzz, vm, mapping, ocf: what make fuzz, make
+# check-vm, make bench-mapping and make bench-ocf need beyond the rest.
 #
 # While packages are installed no daemon may start (corosync's would, on the host itself):
 # policy-rc.d says so to invoke-rc.d, and is put back as it was, whatever happens.
@@ -17,12 +17,13 @@ build="gcc libc6-dev make pkg-config python3 libglib2.0-dev libqb-dev libcpg-dev
 	libjansson-dev libssl-dev libxml2-dev libdevmapper-dev libiscsi-dev pacemaker-dev bison flex scdoc"
 tests="libcmocka-dev clang-format shellcheck binutils openssl"
 lab="corosync python3-pytest nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
-	xz-utils zstd pacemaker-cli-utils bubblewrap curl qemu-block-extra tgt"
+	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt"
 all="$build $tests $lab"
 model="gcc libc6-dev make python3 spin"
 fuzz="clang libclang-rt-dev"
 vm="mmdebstrap e2fsprogs tgt qemu-block-extra"
 mapping="user-mode-linux lvm2 kmod"
+ocf="libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients"
 
 policy=/usr/sbin/policy-rc.d
 saved=$policy.before-domus
@@ -97,6 +98,7 @@ model) all=$model ;;
 fuzz) all=$fuzz ;;
 vm) all=$vm ;;
 mapping) all=$mapping ;;
+ocf) all=$ocf ;;
 *) command= ;;
 esac
 if ! command -v dpkg-query >/dev/null; then
@@ -120,7 +122,7 @@ install)
 	install
 	;;
 *)
-	echo "usage: deps.sh check|install [model|fuzz|vm|mapping]" >&2
+	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf]" >&2
 	exit 2
 	;;
 esac

@@ -67,7 +67,10 @@ CHANGES = {
     "guest start", "guest stop", "guest shutdown", "guest destroy", "guest pause", "guest resume", "guest migrate", "guest clear",
     "guest console", "volume create", "volume resize", "volume rename", "volume clone", "volume cancel", "volume adopt",
     "volume forget", "volume delete", "snapshot create", "snapshot delete", "snapshot revert", "image import", "image export",
-    "pool create", "pool delete", "fence set", "ledger import", "ledger force", "policy apply", "policy rollback"}
+    "pool create", "pool delete", "fence set", "ledger import", "ledger force", "policy apply", "policy rollback",
+    "guest stay", "guest manage",
+    # Not for people: test_ocf.py tries them through the resource agents.
+    *(f"resource {verb}" for verb in "read probe end show define start stop migrate".split())}
 
 
 @pytest.fixture(scope="module")

@@ -1,0 +1,99 @@
+ocf_domus_guest(7)
+
+; SPDX-License-Identifier: Apache-2.0
+
+# NAME
+
+ocf:domus:guest - Pacemaker runs a guest of Domus
+
+# SYNOPSIS
+
+```
+pcs resource create web1 ocf:domus:guest config=/etc/domus/web1.json \\
+    op migrate_to timeout=300s on-fail=block meta allow-migrate=true
+```
+
+# DESCRIPTION
+
+Pacemaker decides where the guest runs. Domus starts, stops and migrates it, and lets it run on one node only. Each node runs *domus-agentd*(8) under the name
+that it has in Pacemaker.
+
+The first start defines the guest from *config*, with Pacemaker as its manager. A guest that Domus has already needs *domus guest manage* _GUEST_ *pacemaker*
+before its resource is made. To give it back while it runs: *domus guest manage* _GUEST_ *domus*, then delete the resource.
+
+# PARAMETERS
+
+*config* (or *xmfile*)
+	Absolute path of the guest's definition, a JSON file as in *domus*(8). A changed file takes effect at the next start. The ledger keeps the sums of the last
+	32 files, and ignores one that a later file has replaced: it is another node's old copy. To return to an earlier text, add an empty line to it.
+
+*name*
+	The guest's name. Default: the one in *config*, else the resource's. Without *config* the guest must be defined in Domus.
+
+*shutdown_timeout*, *force_stop*
+	Seconds between the power button and the kill; the default and the limit is 5 s less than the timeout of *stop*. With *force_stop* the guest is killed at once.
+
+*monitor_scripts*
+	Programs, separated by blanks, that check the guest's services. Unlike with VirtualDomain, only *start* and a *monitor* with *OCF_CHECK_LEVEL=10* run them.
+
+*migration_speed*, *migration_downtime*
+	MiB/s, and the milliseconds of downtime that a migration aims at first (5000 at most). 0 is Domus's default.
+
+*migration_network_suffix*, *node_ip_attribute*
+	The stream goes to the address of the target's name with this suffix (n2-fast.example.org), or to the address in this node attribute. Default: the ring's.
+
+*cleanup_delay*
+	Seconds from a failed migration to *crm_resource --cleanup*; default 10, 0 for never.
+
+*autoset_utilization_cpu*, *autoset_utilization_host_memory*, *autoset_utilization_hv_memory*
+	Set that utilization of the resource from the definition, at probes and starts. Default: true.
+
+All but *config* and *name* can be changed without a restart of the guest.
+
+# ACTIONS
+
+*start*
+	Waits until shortly before its timeout for the agent, the majority, and the proof that the last owner is off; then for the guest's word (*guest_agent*) and
+	the scripts. A guest that runs on another node is migrated here.
+
+*stop*
+	Needs neither agent nor majority. It fails only if the process does not end, or if a QEMU without a readable run record could be the guest. On the source
+	of a migration it cancels that and stops the guest; on the target it only cancels. It leaves a guest alone that the agent knows to be Domus's or another
+	resource's.
+
+*monitor*
+	Looks at the run record and the process: a paused or frozen guest is there. At depth 10 it also runs the scripts, and asks the agent, if that answers, for
+	the guest's word.
+
+*migrate_to*, *migrate_from*
+	A migration that fails, or would outlast the timeout, leaves the guest running at its source. Only with *on-fail=block* does Pacemaker leave it there too.
+	The agent cleans the failure up once the migration is over; Pacemaker then tries again for as long as its constraints ask for the move.
+	Pacemaker 2.1.5 shows no exit reason for these two actions: *domus why* has it.
+
+# EXIT CODES
+
+[[ *code*
+:[ *when*
+:[ *Pacemaker then*
+|  1
+:  no agent, majority or proof in time; no room; QEMU fails; a failed migration or script; not known whether the guest runs
+:  recovers it
+|  2
+:  *config* is no definition
+:  tries another node
+|  4
+:  not run as root
+:  tries another node
+|  5
+:  *domus*, *config* or a script is missing; the node is no member, or an arbiter
+:  tries another node
+|  6
+:  unknown guest or volume; bad parameter; a clone; another manager or another resource has the guest
+:  waits for a person
+|  7
+:  *monitor*: the guest certainly has no process here
+:  starts it
+
+# SEE ALSO
+
+*ocf_domus_node*(7), *domus*(8), docs/pacemaker.md in the source
