@@ -26,7 +26,9 @@ from pcmkkit import OCF_DIR, OPERATIONS, Pacemaker, primitive  # noqa: E402
 RUNS = int(os.environ.get("RUNS") or 3)
 MONITORS = 20
 PEER = {"config": "/srv/peer.xml", "hypervisor": "qemu:///system", "migration_transport": "tcp", "migrate_options": "--unsafe"}
-DOMAIN = """<domain type='qemu'><name>peer</name><uuid>0d000000-0000-4000-8000-000000000002</uuid>
+DOMAIN = """<domain type='qemu'>
+<name>peer</name>
+<uuid>0d000000-0000-4000-8000-000000000002</uuid>
 <memory unit='MiB'>128</memory><vcpu>1</vcpu><features><acpi/></features>
 <os><type machine='q35'>hvm</type><kernel>{guest}/vmlinux</kernel><initrd>{guest}/initrd.img</initrd><cmdline>{cmdline}</cmdline></os>
 <devices><controller type='usb' model='none'/><memballoon model='none'/><serial type='null'/>
