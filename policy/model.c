@@ -459,3 +459,8 @@ const struct snapshot *volume_snapshot(const struct volume *v, const char *name)
 			return s;
 	return NULL;
 }
+
+bool space_is_full(uint64_t total, uint64_t free)
+{
+	return total && free <= total / 100 && free <= 256 << 20;
+}

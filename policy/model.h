@@ -630,4 +630,7 @@ void model_json_needs(struct jsonw *j, const struct guest *g);
 /* The key "snapshots" with its array, even if that is empty. */
 void model_json_snapshots(struct jsonw *j, const struct volume *v);
 
+/* Of a pool, in bytes: at most a hundredth is free, and at most 256 MiB. @total 0: not measured. */
+bool space_is_full(uint64_t total, uint64_t free);
+
 #endif

@@ -6,7 +6,6 @@
 
 #include <stdio.h>
 
-#define FULL_BYTES (256 << 20)	/* a pool with more free is not full, however large it is */
 #define BEGIN_MS 5000	/* so long corosync may take to come up */
 
 static void voters_json(struct api *api, struct jsonw *j)
@@ -164,7 +163,7 @@ static void pool_alarms(const struct model *m, struct jsonw *j)
 	const struct pool *p;
 
 	while ((p = map_next(m->pools, &it))) {
-		if (!p->total || p->free > p->total / 100 || p->free > FULL_BYTES)
+		if (!space_is_full(p->total, p->free))
 			continue;
 		snprintf(text, sizeof(text), "pool %s is full (%llu MiB free): guests with sparse volumes stand still when they write: delete something, or enlarge it",
 			 p->name, (unsigned long long)p->free >> 20);

@@ -150,7 +150,7 @@ bool volumes_are(const struct exec *x, const struct local *l, enum access_mode m
 /* space.c */
 void space_watch(struct exec *x);		/* from now on, if it does not yet */
 /* What one node does for all, who see the same places: this is the first that could work at volumes. */
-bool space_is_ours(const struct exec *x);
+bool space_is_ours(const struct exec *x, const struct pool *p);	/* of the nodes that have @p; NULL: of all */
 void space_free(struct exec *x);		/* after the storage has forgotten what is under way */
 
 /* lives.c */

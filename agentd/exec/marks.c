@@ -37,7 +37,7 @@ static void tell_ledger(struct marking *m, const struct pool *p)
 	struct command c = { .kind = CMD_POOL_KNOWN };
 
 	if (!strcmp(p->identity, m->identity) || !m->identity[0] || m->reported == p->revision ||
-	    m->x->conf.model->level < 5 || !space_is_ours(m->x))
+	    m->x->conf.model->level < 5 || !space_is_ours(m->x, NULL))
 		return;
 	m->reported = p->revision;
 	STRCPY(c.name, p->name);

@@ -2,18 +2,27 @@
  * How full the pools are: one node measures now and then, and tells the others when it has changed. */
 #include "exec_priv.h"
 
+#include "policy/sites.h"
+
 #include <stdlib.h>
 
 #define MEASURE_US   (30 * US_PER_S)
 #define WORTH_TELLING 100	/* a hundredth of the place more or less is */
 
-bool space_is_ours(const struct exec *x)
+static bool lacks(const struct node *n, const struct pool *p)
+{
+	const struct pool_sight *sight = p ? sites_sight(p, n->id) : NULL;
+
+	return sight && !sight->site;
+}
+
+bool space_is_ours(const struct exec *x, const struct pool *p)
 {
 	struct map_iter it = { 0 };
 	const struct node *n;
 
 	while ((n = map_next(x->conf.model->nodes, &it)))
-		if (node_online(n) && !n->arbiter && !n->leaving)
+		if (node_online(n) && !n->arbiter && !n->leaving && !lacks(n, p))
 			return n->id == x->node;
 	return false;
 }
@@ -22,7 +31,8 @@ static bool has_changed(const struct pool *p, const struct storage_space *now)
 {
 	uint64_t more = now->free > p->free ? now->free - p->free : p->free - now->free;
 
-	return p->total != now->total || more > now->total / WORTH_TELLING;
+	return p->total != now->total || more > now->total / WORTH_TELLING || (p->free && !now->free) ||
+	       space_is_full(p->total, p->free) != space_is_full(now->total, now->free);
 }
 
 static void measured(void *ctx, const struct err *err, const struct storage_space *space)
@@ -60,10 +70,11 @@ static void measure_all(void *ctx)
 	env_timer(&x->conf.env, &x->measure, MEASURE_US, measure_all, x);
 	/* A new cluster refuses this report until it has its first level. */
 	/* One that hangs is not asked again. */
-	if (x->conf.model->level < 4 || x->measurings.n || !exec_may_run(x) || !space_is_ours(x))
+	if (x->conf.model->level < 4 || x->measurings.n || !exec_may_run(x))
 		return;
 	while ((p = map_next(x->conf.model->pools, &it)))
-		measure(x, p);
+		if (space_is_ours(x, p))
+			measure(x, p);
 }
 
 void space_watch(struct exec *x)

@@ -80,3 +80,15 @@ def test_a_guest_waits_for_its_server(cluster: Cluster) -> None:
         cluster.ask("pool", "delete", "thin")
         server.end()
         node.exec("umount", str(place))
+
+
+def test_a_full_pool_raises_an_alarm(cluster: Cluster) -> None:
+    """Also where only the last node has the pool, and its last step to full is less than a hundredth."""
+    node = cluster.node("n3")
+    node.shell("mkdir /run/last && mount -n -t tmpfs -o size=100m lab /run/last && fallocate -l 100900K /run/last/others")
+    node.exec("domus", "pool", "create", "last", "/run/last")
+    wait_for(lambda: any(pool["name"] == "last" and pool.get("free") for pool in cluster.ask("pool", "list")), 60, "it is not measured", 0.5)
+    assert "pool last is full" not in json.dumps(cluster.ask("status"))
+    node.exec("fallocate", "-l", "700K", "/run/last/more")
+    wait_for(lambda: "pool last is full" in json.dumps(cluster.ask("status")), 60, "there is no alarm", 0.5)
+    cluster.ask("pool", "delete", "last")
