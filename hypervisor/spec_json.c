@@ -34,8 +34,8 @@ static int read_number(const struct key *key, json_t *value, void *field, struct
 	json_int_t n = json_is_integer(value) ? json_integer_value(value) : -1;
 
 	if (n < (json_int_t)key->min || n > (json_int_t)key->max)
-		return err_set(ret_err, -EINVAL, "\"%s\" must be a whole number from %u to %u",
-			       key->name, key->min, key->max);
+		return err_set(ret_err, -EINVAL, "\"%s\" must be a whole number from %u to %u%s",
+			       key->name, key->min, key->max, json_is_string(value) ? ", without quotes" : "");
 	*(uint32_t *)field = (uint32_t)n;
 	return 0;
 }
@@ -196,6 +196,14 @@ static bool blame_sign(const char *key, const char *text, struct err *ret_err)
 	return sign != NULL;
 }
 
+static int unknown_key(const struct key *keys, size_t n, const char *name, struct err *ret_err)
+{
+	for (size_t i = 0; i < n && strlen(name) > 2; i++)
+		if (strcasestr(keys[i].name, name))
+			return err_set(ret_err, -EINVAL, "unknown key \"%.40s\": did you mean \"%s\"?", name, keys[i].name);
+	return err_set(ret_err, -EINVAL, "unknown key \"%.40s\"", name);
+}
+
 /* Fills @base from @object by the table; unknown keys are listed with what there is instead. */
 static int read_object(const struct key *keys, size_t n, json_t *object, void *base,
 		       struct err *ret_err)
@@ -213,7 +221,7 @@ static int read_object(const struct key *keys, size_t n, json_t *object, void *b
 		if (!key && blame_sign(name, name, ret_err))
 			return -EINVAL;
 		if (!key)
-			return err_set(ret_err, -EINVAL, "unknown key \"%.40s\"", name);
+			return unknown_key(keys, n, name, ret_err);
 		r = key->read(key, value, (char *)base + key->offset, ret_err);
 		if (r < 0 && blame_sign(name, json_string_value(value), ret_err))
 			return -EINVAL;

@@ -3,6 +3,9 @@
 #include "misses.h"
 
 #include "base/mono.h"
+#include "policy/text.h"
+
+#include <string.h>
 
 #define FIRST_US (600 * US_PER_S)
 #define MOST_US  (86400 * US_PER_S)
@@ -54,4 +57,19 @@ void miss_forget(struct guest *g, uint32_t node)
 	for (size_t i = g->misses.n; i-- > 0;)
 		if (!node || g->misses.v[i].node == node)
 			vec_remove(&g->misses, i);
+}
+
+const char *miss_last_words(const struct guest *g)
+{
+	const struct line start =
+		line_join((const char *const[]){ "migration of ", g->name, " ", NULL });
+
+	for (size_t i = g->reasons.n; i-- > 0;) {
+		const char *found = strstr(g->reasons.v[i].text, start.text);
+
+		/* A refusal that quotes these words is not their source. */
+		if (found && !strstr(g->reasons.v[i].text, "too often"))
+			return found + strlen(start.text);
+	}
+	return NULL;
 }

@@ -319,6 +319,17 @@ static const struct cli_verb *verb_find(const struct cli_noun *noun, const char 
 	return NULL;
 }
 
+/* A command that was copied from a formatted text looks right, and is not. */
+static void name_signs(struct cli *cli)
+{
+	for (int i = 0; i < cli->n_args; i++) {
+		const struct saved_sign *sign = saved_sign_in(cli->args[i], strlen(cli->args[i]));
+
+		if (sign)
+			cli_error(cli, 0, "\"%s\" holds %s: %s", cli->args[i], sign->name, sign->remedy);
+	}
+}
+
 /* The number of arguments, and options that this verb does not know. */
 static int check_args(struct cli *cli)
 {
@@ -360,7 +371,10 @@ static int run_verb(struct cli *cli, const struct cli_noun *noun)
 	cli->args += skip;
 	cli->n_args -= skip;
 	r = check_args(cli);
-	return r ? r : cli->verb->run(cli);
+	r = r ? r : cli->verb->run(cli);
+	if (r == EXIT_USAGE)
+		name_signs(cli);
+	return r;
 }
 
 /* "help", "help NOUN", or --help alone. */

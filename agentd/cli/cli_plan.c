@@ -482,7 +482,7 @@ const struct cli_verb cli_plan_verbs[] = {
 	{ "drain", "NODE", 1, 1, OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "what draining a node would do", run_drain, 0 },
 	{ "shutdown", "NODE", 1, 1, OPT(STOP) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "what shutting a node down would do",
 	  run_shutdown, 0 },
-	{ "fail", "NODES", 1, 1, OPT(FROM) | OPT(RULES) | OPT(CURRENT), "what the loss of these nodes (by commas) would do", run_fail, 0 },
+	{ "fail", "NODE[,NODE]...", 1, 1, OPT(FROM) | OPT(RULES) | OPT(CURRENT), "what the loss of these nodes (by commas) would do", run_fail, 0 },
 	{ "start", "GUEST", 1, 1, OPT(ON) | OPT(FORCE) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "where a guest would start", run_start, 0 },
 	{ "migrate", "GUEST [NODE]", 1, 2, OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "where a guest would go, and how long that takes",
 	  run_migrate, 0 },

@@ -441,6 +441,7 @@ static int run_pool_check(struct cli *cli)
 	if (ret == 0 && !cli_json(cli, &r)) {
 		for (size_t i = 0; i < ARRAY_SIZE(finds); i++)
 			tell_names(cli, r.result, finds[i].key, finds[i].what);
+		tell_names(cli, r.result, "elsewhere", "lies on another node's disk, and is not checked here");
 		fprintf(cli->io->out, "%" PRIi64 " volumes seen from %s%s\n", cli_int(r.result, "volumes"), cli_str(r.result, "node"),
 			wrong ? "" : ", all as they should be");
 	}

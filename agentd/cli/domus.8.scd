@@ -117,7 +117,8 @@ makes a difference: where they would be, how long they would be down, and what i
 code 4). What would be done without the order or the loss too is marked "anyway". It looks ahead for as long as rules wait before they act, but not for windows.
 
 *plan drain* _NODE_ [*--apply*] [*--from* _FILE_] [*--rules* _FILE_]
-	Its guests migrate.
+	Its guests migrate. A migration that has failed lately is expected to fail again, until *guest clear*. Before such a failure the plan does not
+	know that a node lacks a bridge, a kernel file or the way to a disk server.
 
 *plan shutdown* _NODE_ [*--stop*] [*--apply*] [*--from* _FILE_] [*--rules* _FILE_]
 	The node does not come back in this: guests that wait for it are among those that would not run.
@@ -417,7 +418,8 @@ While any of this is done to a volume its guest is not started or migrated: *why
 one begins it again, but for what hangs on a file of that node, and for snapshots, whose moment is over.
 
 *pool list*, *pool show* _POOL_
-	SIZE and FREE are those of the pool's place, whatever else uses it; PROMISED is what all its volumes and snapshots may come to take. An
+	SIZE and FREE are those of the pool's place, whatever else uses it, as the first node that has the pool measures them every 30 s.
+	PROMISED is what all its volumes and snapshots may come to take. An
 	event tells when a pool is more than 80, 90 and 95 % full. SHARED BY names the nodes that have the pool; "n1,n2 | n3" means that n3
 	finds a folder of its own under that path.
 	While a node changes a volume group, *--json* says which one ("lock"), since when, and which node waits for it.
@@ -428,6 +430,7 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 
 *pool check* _POOL_
 	Compares what the node that is asked finds there with the ledger. Exit status 1 if anything is missing, strange, or of another size.
+	Volumes on another node's own disk are named, and not checked.
 
 *pool create* _NAME_ *--lvm* _GROUP_ [*--reservations*]
 	A pool of logical volumes in a volume group that is there already, on disks that all nodes reach. Read about it in

@@ -69,7 +69,10 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 	}
 	if (is(g, "state", "running") && elsewhere)
 		return FOLLOW_DONE;
-	if (is(g, "state", "running"))
+	if (is(g, "state", "running") && (uint64_t)cli_int(json_object_get(g, "last_move"), "index") > f->since)
+		buf_printf(text, "%s has moved and is back on %s%s: see: domus events", f->name, cli_str(g, "node"),
+			   json_array_size(json_object_get(g, "together")) ? ", since a guest that must be with it could not follow" : "");
+	else if (is(g, "state", "running"))
 		buf_printf(text, "%s did not leave %s: %s", f->name, cli_str(g, "node"),
 			   show_reason(g));
 	else

@@ -23,13 +23,12 @@ struct emptying {
 	int64_t changed_us;
 };
 
-/* Or will soon. */
-static bool is_moving(const json_t *guest, int64_t now_us)
+static bool is_moving(const json_t *guest)
 {
 	const char *state = cli_str(guest, "state");
 
 	return strcmp(state, "migrating") == 0 || strcmp(state, "stopping") == 0 ||
-	       strcmp(state, "starting") == 0 || cli_bool(guest, "wants_move") || cli_int(guest, "drains_again_us") > now_us;
+	       strcmp(state, "starting") == 0 || cli_bool(guest, "wants_move");
 }
 
 static bool is_pacemakers(const json_t *guest)
@@ -70,7 +69,7 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 
 	json_array_foreach(r->result, i, guest) {
 		left += is_at(guest, e->node);
-		moving += is_moving(guest, f->now_us);
+		moving += is_moving(guest) || (is_at(guest, e->node) && cli_int(guest, "drains_again_us") > f->now_us);
 	}
 	if (left == 0)
 		return FOLLOW_DONE;

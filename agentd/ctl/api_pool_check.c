@@ -3,6 +3,7 @@
 #include "api_priv.h"
 
 #include "base/mem.h"
+#include "policy/sites.h"
 #include "policy/text.h"
 
 #include <string.h>
@@ -10,6 +11,7 @@
 struct found {
 	const struct volume_info *volumes;
 	size_t n;
+	uint32_t node;	/* which has looked */
 };
 
 /* @v NULL: in whatever format. */
@@ -39,6 +41,24 @@ static bool is_smaller(const struct volume *v, const struct volume_info *found)
 	return found && found->size < v->size;
 }
 
+static bool lies_elsewhere(const struct model *m, const struct volume *v, uint32_t node)
+{
+	return !sites_reach(m, v, node) && sites_finder(m, v, node);
+}
+
+static void elsewhere_json(const struct model *m, const char *pool, uint32_t node, struct jsonw *j)
+{
+	struct map_iter it = { 0 };
+	const struct volume *v;
+
+	jsonw_key(j, "elsewhere");
+	jsonw_array(j);
+	while ((v = map_next(m->volumes, &it)))
+		if (!strcmp(v->pool, pool) && lies_elsewhere(m, v, node))
+			jsonw_str(j, v->name);
+	jsonw_array_end(j);
+}
+
 /* What is just being changed is as it should be in neither way. */
 static void names_json(const struct model *m, const char *pool, const struct found *f, const char *key, is_wrong_fn *is_wrong, struct jsonw *j)
 {
@@ -48,7 +68,8 @@ static void names_json(const struct model *m, const char *pool, const struct fou
 	jsonw_key(j, key);
 	jsonw_array(j);
 	while ((v = map_next(m->volumes, &it)))
-		if (!strcmp(v->pool, pool) && v->state == VOLUME_READY && !volume_is_busy(v) && is_wrong(v, find(f, v->name, v)))
+		if (!strcmp(v->pool, pool) && v->state == VOLUME_READY && !volume_is_busy(v) && !lies_elsewhere(m, v, f->node) &&
+		    is_wrong(v, find(f, v->name, v)))
 			jsonw_str(j, v->name);
 	jsonw_array_end(j);
 }
@@ -75,7 +96,7 @@ static void listed(void *ctx, const struct err *err, const struct volume_info *v
 	struct call *call = ctx;
 	struct api *api = call_ctx(call);
 	const struct model *m = engine_model(api->engine);
-	const struct found found = { volumes, n };
+	struct found found = { volumes, n, 0 };
 	const char *pool = call->params.name;
 	struct engine_status s;
 	struct jsonw *j;
@@ -88,6 +109,8 @@ static void listed(void *ctx, const struct err *err, const struct volume_info *v
 	engine_status(api->engine, &s);
 	j = call_result(call);
 	jsonw_object(j);
+	found.node = s.node;
+	elsewhere_json(m, pool, s.node, j);
 	names_json(m, pool, &found, "larger", is_larger, j);
 	names_json(m, pool, &found, "missing", is_missing, j);
 	jsonw_kv_str(j, "node", s.node_name);
@@ -144,7 +167,7 @@ static void seen(void *ctx, const struct err *err, const struct volume_info *vol
 {
 	struct call *call = ctx;
 	struct api *api = call_ctx(call);
-	const struct volume_info *found = find(&(struct found){ volumes, n }, call->params.name, NULL);
+	const struct volume_info *found = find(&(struct found){ volumes, n, 0 }, call->params.name, NULL);
 	struct command c = api_volume_command(api, call, CMD_VOLUME_ADOPT);
 
 	call->abandon = NULL;

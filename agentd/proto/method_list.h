@@ -91,7 +91,8 @@ METHOD(POOL_LIST, pool_list, "pool.list", READ,
        "(0: none has yet), and what its volumes may come to take; the nodes of one site share one "
        "folder or group")
 METHOD(POOL_CHECK, pool_check, "pool.check", READ,
-       "{pool, node, volumes, missing:[name], strange:[name], larger:[name], smaller:[name]}: what "
+       "{pool, node, volumes, elsewhere:[name], missing:[name], strange:[name], larger:[name], "
+       "smaller:[name]}: what "
        "the node that is asked finds there, beside what the "
        "ledger says; volumes that are being worked at are left out",
        NEEDS(NAME, name))

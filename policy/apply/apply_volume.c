@@ -233,8 +233,8 @@ static int check_new(const struct model *m, const struct command *c, struct err 
 	if (v)
 		return err_set(ret_err, -EEXIST, "volume %s/%s exists already", c->pool, c->name);
 	if (!model_pool(m, c->pool))
-		return err_set(ret_err, -ENOENT, "volume %s/%s: there is no pool %s", c->pool,
-			       c->name, c->pool);
+		return err_set(ret_err, -ENOENT, "volume %s/%s: there is no pool %s%s", c->pool,
+			       c->name, c->pool, m->level >= 5 ? ": make it with: domus pool create" : "");
 	if (!name_is_fine(c->name))
 		return err_set(ret_err, -EINVAL, "volume: it needs a name of letters, digits, '.', '-', '_', and a size");
 	if (c->format[0] && strcmp(c->format, "raw") && strcmp(c->format, "qcow2"))

@@ -175,6 +175,22 @@ static void stays(struct ha_round *r, const struct guest *g, const char *why)
 		   model_node(r->m, g->owner.node)->shutdown ? ", which is shut down: " : ", which is drained: ", why));
 }
 
+/* No guest returns to a drained node, so its company may stay split: a person has to hear of that. */
+static void gives_up(struct ha_round *r, const struct guest *g)
+{
+	const char *last = miss_last_words(g), *gone = NULL;
+	guest_company all = { 0 };
+
+	planner_company(ha_planner(r), g->name, &all);
+	for (size_t i = 0; i < all.n && !gone; i++)
+		if (all.v[i]->owner.node && all.v[i]->owner.node != g->owner.node)
+			gone = all.v[i]->name;
+	stays(r, g,
+	      SAY("its migration failed too often", gone ? SAY(", and it is not together with ", gone) : "",
+		  last ? SAY("; the last one ", last) : ""));
+	vec_free(&all);
+}
+
 void ha_tell_step(struct ha_round *r, const struct plan_step *s, const struct place_wish *wish, char ret_why[MODEL_TEXT_MAX])
 {
 	if (s->joint)
@@ -243,7 +259,7 @@ static void take_steps(struct ha_round *r, const struct plan *plan)
 			/* Others that it may try do not fit; of one that may try none at all that was said already. */
 			if (can_leave(r, s->guest) && !may_try(r, s->guest, s->to) && may_try_any(r, s->guest) &&
 			    s->guest->move_failures >= DRAIN_FAILURES_MAX)
-				stays(r, s->guest, "its migration failed too often");
+				gives_up(r, s->guest);
 			planner_promise(ha_planner(r), s->guest->name, s->to);
 		}
 	}
@@ -293,7 +309,7 @@ static void look_at_running(struct ha_round *r, const struct guest *g)
 	bool can = can_leave(r, g), tries = can && may_try_any(r, g);
 
 	if (can && !tries && g->move_failures >= DRAIN_FAILURES_MAX)
-		stays(r, g, "its migration failed too often");
+		gives_up(r, g);
 	else if (tries)
 		r->leaves |= !ha_drains_wait(r, g->owner.node) || planner_is_left(ha_planner(r), g->name);
 }

@@ -85,7 +85,8 @@ fact is a place of its own.
 
 *together* _GUESTS_ [*on* _PLACE_] [*weight* _N_]
 	All of them in one place. Without a weight, guests on one node migrate as a group: when a person migrates one of them, when one fails back,
-	and when one cannot start where the others run. If one migration fails, the other guests come back. Balance moves no such group.
+	and when one cannot start where the others run. If one migration fails, the other guests come back; to a drained node only after *node activate*.
+	Until then the group is split, and the guest that stays says so. Balance moves no such group.
 
 *prefer* _GUESTS_ *on* *node* _SET_ *weight* _N_
 	Rather on these nodes.

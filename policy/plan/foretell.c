@@ -2,6 +2,9 @@
  * Futures with and without what is assumed: what makes the difference is told. */
 #include "foretell_priv.h"
 
+#include "policy/sites.h"
+#include "policy/text.h"
+
 #include "policy/planner.h"
 
 #include <string.h>
@@ -91,6 +94,18 @@ static void note_before(struct play *p)
 	}
 }
 
+/* Of a lost guest: no proof would help it. */
+static bool lies_on_its_node(const struct model *m, const struct guest *g)
+{
+	struct map_iter it = { 0 };
+	const struct node *n;
+
+	while ((n = map_next(m->nodes, &it)))
+		if (n->id != g->owner.node && !sites_out_of_reach(m, g, n->id))
+			return false;
+	return true;
+}
+
 static void note_after(struct play *p)
 {
 	struct foretold_guest *f;
@@ -107,6 +122,8 @@ static void note_after(struct play *p)
 		f->stays = is_on_drained(p, now);
 		if (f->left && p->out->majority.missing)
 			STRCPY(f->why, "no guest is started without the majority");
+		else if (now->state == GUEST_LOST && lies_on_its_node(p->m, now))
+			STRCPY(f->why, SAY("only ", model_node_name(p->m, now->owner.node), " reaches its disks: it waits for that node"));
 		else if (now->reasons.n)
 			STRCPY(f->why, now->reasons.v[now->reasons.n - 1].text);
 	}

@@ -4,6 +4,7 @@
 
 #include "policy/limits.h"
 #include "policy/lookup.h"
+#include "policy/misses.h"
 #include "policy/rule.h"
 #include "policy/text.h"
 
@@ -199,6 +200,15 @@ static void stood_still(struct play *p, const struct guest *g)
 			f->down_us += (int64_t)g->last_move.downtime_ms * US_PER_MS;
 }
 
+/* A drain must not count on a migration that has failed lately. */
+static bool fails_again(const struct play *p, const struct operation *op)
+{
+	const struct guest *g = op->kind == OP_PREPARE_IN ? model_guest(p->from->m, op->guest) : NULL;
+	const struct node *from = g ? model_node(p->m, g->owner.node) : NULL;
+
+	return from && from->state == NODE_MAINTENANCE && miss_until(g, op->node) > p->began_us;
+}
+
 static void report(struct play *p, const struct operation *op)
 {
 	bool moved = op->kind == OP_ACTIVATE;
@@ -208,6 +218,10 @@ static void report(struct play *p, const struct operation *op)
 
 	STRCPY(subject, op->kind == OP_FENCE ? model_node_name(p->m, op->victim) : op->guest);
 	STRCPY(c.name, op->guest);
+	if (fails_again(p, op)) {
+		c.ok = false;
+		STRCPY(c.text, SAY("as it did lately (once that is mended: domus guest clear ", op->guest, ")"));
+	}
 	if (op->kind == OP_SEND && g) {
 		c.downtime_ms = g->last_move.index ? g->last_move.downtime_ms : p->times->downtime_ms;
 		c.total_ms = (uint32_t)(migration_us(p, g) / US_PER_MS);

@@ -2,6 +2,7 @@
  * The choice of a node: from the least loaded one on, as far as a better one can still come. */
 #include "planner_priv.h"
 
+#include "policy/sites.h"
 #include "policy/text.h"
 
 #include <string.h>
@@ -134,6 +135,13 @@ static void tell_terms(const struct planner *p, const struct ask *a, uint32_t no
 	}
 }
 
+static void tell_site(const struct model *m, const struct volume *v, struct buf *out)
+{
+	uint32_t finder = sites_finder(m, v, 0);
+
+	buf_str(out, SAY(" in pool ", v->pool, finder ? SAY(" (", model_node_name(m, finder), " does)") : ""));
+}
+
 /* How @node stands. Gives its verdict; @terms are cleared first. */
 static struct verdict tell(const struct planner *p, struct ask *a, uint32_t node, place_terms *terms, struct buf *out)
 {
@@ -147,7 +155,7 @@ static struct verdict tell(const struct planner *p, struct ask *a, uint32_t node
 		if (!strcmp(v.out, planner_no_room))
 			tell_room(p, a, node, out);
 		if (!strcmp(v.out, planner_no_disk))
-			buf_str(out, SAY(" in pool ", planner_out_of_reach(p, a, node)->pool));
+			tell_site(p->m, planner_out_of_reach(p, a, node), out);
 	} else {
 		tell_terms(p, a, node, &v, out);
 	}

@@ -92,3 +92,20 @@ def test_a_full_pool_raises_an_alarm(cluster: Cluster) -> None:
     node.exec("fallocate", "-l", "700K", "/run/last/more")
     wait_for(lambda: "pool last is full" in json.dumps(cluster.ask("status")), 60, "there is no alarm", 0.5)
     cluster.ask("pool", "delete", "last")
+
+
+def test_a_pool_on_each_node_s_own_disk(cluster: Cluster) -> None:
+    """No node misses another node's volume; a drain names the guest that stays, whichever node is asked."""
+    for node in cluster.lab.nodes:
+        node.exec("mkdir", "/var/lib/own")
+    cluster.ask("pool", "create", "own", "/var/lib/own")
+    assert "dash" in cluster.node("n1").exec("domus", "volume", "create", "own/lo", "1M", "\u2013sparse", check=False).stderr
+    cluster.ask("volume", "create", "own/lo", "1M")
+    cluster.ask("guest", "create", "-", stdin=json.dumps({"name": "lo", "memory_mib": 16, "disks": [{"pool": "own", "volume": "lo"}]}))
+    owner = cluster.guest("lo")["node"]
+    other = next(node for node in cluster.lab.nodes if node.name != owner)
+    wait_for(lambda: "another node's disk" in other.exec("domus", "pool", "check", "own", check=False).stdout, 30, "it is missed", 0.2)
+    assert "not there" not in other.exec("domus", "pool", "check", "own").stdout
+    assert f"({owner} does)" in other.exec("domus", "node", "drain", owner, check=False).stderr
+    cluster.ask("node", "activate", owner)
+    cluster.ask("guest", "destroy", "lo")

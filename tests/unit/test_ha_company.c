@@ -120,6 +120,23 @@ static void test_one_cannot_follow(void **state)
 	arena_free(a);
 }
 
+static void test_one_cannot_leave_a_drained_node(void **state)
+{
+	const struct defect defect = { "b", OP_PREPARE_IN, 0 };
+	struct arena *a = begin("11", "together a b");
+	const struct guest *b = arena_guest(a, "b");
+
+	(void)state;
+	assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", 1), 0);
+	work(a, 5, &defect);
+	assert_non_null(strstr(b->reasons.v[b->reasons.n - 1].text, "not together with a"));
+	assert_non_null(strstr(b->reasons.v[b->reasons.n - 1].text, "no bridge dmz0"));
+	assert_int_equal(arena_kind(a, CMD_NODE_ACTIVATE, "", 1), 0);
+	work(a, 5, &defect);
+	assert_where(a, "11");
+	arena_free(a);
+}
+
 static void test_all_fail_back(void **state)
 {
 	struct arena *a =
@@ -249,6 +266,7 @@ int main(void)
 		cmocka_unit_test(test_two_and_two),
 		cmocka_unit_test(test_person_moves_all),
 		cmocka_unit_test(test_one_cannot_follow),
+		cmocka_unit_test(test_one_cannot_leave_a_drained_node),
 		cmocka_unit_test(test_all_fail_back),
 		cmocka_unit_test(test_one_cannot_start),
 		cmocka_unit_test(test_one_starts_nowhere),
