@@ -23,7 +23,7 @@ For clusters in which Domus manages some guests and Pacemaker others: one standb
 
 *stop*
 	Drains the node, and waits for the guests of Domus to leave, unless the parameter *wait* is false. It always succeeds, since Pacemaker would fence the node and
-	the guests that could not leave. The log names them. Deleting or disabling the clone drains all nodes: say *domus node activate* for each afterwards.
+	the guests that could not leave. The log names them. Deleting or disabling the clone drains all nodes, and the guests gather on the last one: say *domus node activate* for each afterwards.
 
 *monitor*
 	Tells whether Pacemaker has started the resource since the boot. An agent that restarts is no failure.

@@ -55,7 +55,8 @@ static int run_read(struct cli *cli)
 			cli, EXIT_USAGE, "%s is no definition of a Domus guest: %s", cli->args[0],
 			strchr(buf_cstr(&text), '{')
 				? err.text
-				: "it is not JSON; 'domus import pacemaker' writes definitions");
+				: "it is not JSON; see SPECIFICATION in domus(8), or run "
+				  "'domus import pacemaker' on the CIB with the old resource");
 	if (!print_json(cli, json_pack("{s:s, s:i, s:i}", "name", spec->name, "vcpus",
 				       (int)spec->vcpus, "memory_mib", (int)spec->memory_mib)))
 		fprintf(cli->io->out, "%s %u %u\n", spec->name, spec->vcpus, spec->memory_mib);

@@ -532,7 +532,8 @@ another machine than before, which agents that are still to be updated could not
 	As the verbs of *guest*, for this node alone.
 
 *resource migrate* _RESOURCE_ _GUEST_ _SPEED_ _DOWNTIME_ [_NODE_ [_ADDRESS_]]
-	To that node or this one. _SPEED_ is in MiB/s, _DOWNTIME_ in ms; 0 is the default.
+	To that node or this one. _SPEED_ is in MiB/s, _DOWNTIME_ in ms; 0 is the default. If a running guest cannot go there, the order
+	succeeds without a move, and the guest's reason says why.
 
 # EXIT STATUS
 

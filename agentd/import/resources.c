@@ -10,6 +10,10 @@ static void add_primitive(struct import *im, xmlNode *e)
 
 	if (!strcmp(class, "stonith"))
 		fences_add(im, e);
+	else if (!strcmp(cib_agent(im, e, "provider"), "domus") && !strcmp(type, "guest"))
+		report_difference(im, cib_take(e),
+				  "Domus has this guest already: take it over with domus guest "
+				  "manage; its constraints are not translated");
 	else if (strcmp(class, "ocf") || !value_in(type, "VirtualDomain Xen"))
 		report_difference(im, cib_take(e),
 				  "the resource (%s) is left out: Domus runs only guests",

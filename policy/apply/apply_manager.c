@@ -9,8 +9,9 @@ int apply_check_manager(const struct guest *g, const struct command *c, struct e
 		return 0;
 	if (!c->resource[0] && g->manager == MANAGER_PACEMAKER && !c->ok)
 		return err_set(ret_err, -EBUSY,
-			       "%s is managed by Pacemaker: give the order there, or add --force",
-			       g->name);
+			       "%s is managed by Pacemaker: give the order there, add --force, "
+			       "or take it over with: domus guest manage %s domus",
+			       g->name, g->name);
 	if (c->resource[0] && g->manager != MANAGER_PACEMAKER)
 		return err_set(
 			ret_err, -EBUSY,
@@ -142,12 +143,19 @@ int apply_resource_migrate(struct model *m, const struct command *c, struct err 
 {
 	struct guest *g = model_guest(m, c->name);
 	struct command migrate = *c;
+	struct err err;
 	int rc;
 
 	migrate.kind = CMD_GUEST_MIGRATE;
-	rc = order_as(m, &migrate, apply_guest_migrate, ret_err);
+	rc = order_as(m, &migrate, apply_guest_migrate, &err);
+	/* Pacemaker shows no reason for a failed migrate_to, so the guest's history keeps it. */
+	if (rc < 0 && g && g->state == GUEST_RUNNING && g->owner.node != c->node &&
+	    apply_check_manager(g, c, NULL) == 0) {
+		guest_note(m, g, err.text);
+		return 0;
+	}
 	if (rc < 0)
-		return rc;
+		return err_set(ret_err, rc, "%s", err.text);
 	g->resource.mib_per_s = (uint32_t)c->size;
 	g->resource.downtime_ms = c->downtime_ms;
 	g->resource.target = c->detail[0] ? c->node : 0;

@@ -71,6 +71,17 @@ void apply_forget_move_failures(struct model *m, const struct node *n)
 	}
 }
 
+/* A guest's last reason is shown with its state: "stays on n1, which is drained" would be wrong now. */
+static void outdate_reasons(struct model *m, const struct node *n)
+{
+	struct map_iter it = { 0 };
+	struct guest *g;
+
+	while ((g = map_next(m->guests, &it)))
+		if (node_owns(n, g) && g->reasons.n && strstr(g->reasons.v[g->reasons.n - 1].text, SAY("stays on ", n->name, ",")))
+			guest_note(m, g, SAY(n->name, " takes guests again"));
+}
+
 static int set_drain(struct model *m, const struct command *c, bool drain, struct err *ret_err)
 {
 	struct node *n = apply_find_node(m, c->node, ret_err);
@@ -93,6 +104,8 @@ static int set_drain(struct model *m, const struct command *c, bool drain, struc
 		node_happens(m, n, node_event_here(n), why.text);
 	else
 		node_note(m, n, why.text);
+	if (m->level >= 5 && n->state == NODE_ONLINE)
+		outdate_reasons(m, n);
 	return 0;
 }
 

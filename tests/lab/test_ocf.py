@@ -163,6 +163,17 @@ def test_by_hand(cluster: Cluster, nodes: list[Node]) -> None:
     cluster.wait_guest(state="stopped", desired="stopped")
 
 
+def test_the_target_is_drained(cluster: Cluster, nodes: list[Node]) -> None:
+    """Pacemaker drops the exit reason of migrate_to, so Domus has to keep it."""
+    act(nodes[0], "start")
+    cluster.ask("node", "drain", "n2")
+    act(nodes[0], "migrate_to", GENERIC, "maintenance", CRM_meta_migrate_target="n2")
+    assert "maintenance" in cluster.guest()["reason"]
+    act(nodes[1], "start", GENERIC, "maintenance")
+    cluster.ask("node", "activate", "n2")
+    act(nodes[0], "monitor")
+
+
 def test_cannot_be_told(cluster: Cluster, nodes: list[Node]) -> None:
     """A QEMU with a damaged run record is never taken for a guest that is not there."""
     act(nodes[0], "start")

@@ -25,6 +25,7 @@ def started(formed: Cluster) -> Pacemaker:
     pcmk.create(clone)
     pcmk.own_devices()
     pcmk.add_guest("web1", cleanup_delay="3")
+    pcmk.create(ET.Element("rsc_order", id="node-first", first="domus-nodes", then="web1", kind="Optional"), "constraints")
     return pcmk
 
 
