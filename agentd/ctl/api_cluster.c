@@ -228,6 +228,9 @@ static bool member_ready(void *ctx, struct call *call)
 		return false;
 	if (s.ledger.role != LEDGER_VOTER || !s.current)
 		return false;
+	/* It votes before its admission is applied; the next order may name it. */
+	if (!model_node(engine_model(api->engine), s.node))
+		return false;
 	j = call_result(call);
 	jsonw_object(j);
 	jsonw_kv_str(j, "cluster", engine_model(api->engine)->cluster);
