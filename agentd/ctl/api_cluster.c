@@ -229,7 +229,7 @@ static bool member_ready(void *ctx, struct call *call)
 	if (s.ledger.role != LEDGER_VOTER || !s.current)
 		return false;
 	/* It votes before its admission is applied; the next order may name it. */
-	if (!model_node(engine_model(api->engine), s.node))
+	if (call->method->method == METHOD_CLUSTER_JOIN && !model_node(engine_model(api->engine), s.node))
 		return false;
 	j = call_result(call);
 	jsonw_object(j);
