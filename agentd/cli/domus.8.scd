@@ -421,7 +421,7 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 	SIZE and FREE are those of the pool's place, whatever else uses it, as the first node that has the pool measures them every 30 s.
 	PROMISED is what all its volumes and snapshots may come to take. An
 	event tells when a pool is more than 80, 90 and 95 % full. SHARED BY names the nodes that have the pool; "n1,n2 | n3" means that n3
-	finds a folder of its own under that path.
+	finds a folder of its own under that path. A new volume goes to the folder that most nodes share.
 	While a node changes a volume group, *--json* says which one ("lock"), since when, and which node waits for it.
 
 *pool create* _NAME_ _PATH_

@@ -10,7 +10,7 @@ from labkit import get_page, guest_address, guest_spec, lost_acknowledged, wait_
 from test_net import Nbd
 
 NAME = "greedy"
-PLACE = "/srv/small"
+PLACE = "/run/small"     # of n1 alone: under /srv the other nodes would share the bare mount point
 DISK_MIB = 96
 LEFT_MIB = 8            # of the pool, for the guest
 
@@ -99,6 +99,7 @@ def test_a_pool_on_each_node_s_own_disk(cluster: Cluster) -> None:
     for node in cluster.lab.nodes:
         node.exec("mkdir", "/var/lib/own")
     cluster.ask("pool", "create", "own", "/var/lib/own")
+    wait_for(lambda: cluster.node("n1").exec("domus", "pool", "show", "own").stdout.count(" | ") == 2, 40, "not all nodes have looked", 0.1)
     assert "dash" in cluster.node("n1").exec("domus", "volume", "create", "own/lo", "1M", "\u2013sparse", check=False).stderr
     cluster.ask("volume", "create", "own/lo", "1M")
     cluster.ask("guest", "create", "-", stdin=json.dumps({"name": "lo", "memory_mib": 16, "disks": [{"pool": "own", "volume": "lo"}]}))
