@@ -319,14 +319,14 @@ static const struct cli_verb *verb_find(const struct cli_noun *noun, const char 
 	return NULL;
 }
 
-/* A command that was copied from a formatted text looks right, and is not. */
+/* A command that was copied from a formatted text looks right, and is not. A value behind "=" may be a secret. */
 static void name_signs(struct cli *cli)
 {
 	for (int i = 0; i < cli->n_args; i++) {
 		const struct saved_sign *sign = saved_sign_in(cli->args[i], strlen(cli->args[i]));
 
 		if (sign)
-			cli_error(cli, 0, "\"%s\" holds %s: %s", cli->args[i], sign->name, sign->remedy);
+			cli_error(cli, 0, "\"%.*s\" holds %s: %s", (int)strcspn(cli->args[i], "="), cli->args[i], sign->name, sign->remedy);
 	}
 }
 
