@@ -59,14 +59,14 @@ const struct volume *sites_out_of_reach(const struct model *m, const struct gues
 	return NULL;
 }
 
-uint32_t sites_finder(const struct model *m, const struct volume *v, uint32_t but)
+uint32_t sites_finder(const struct model *m, const struct volume *v)
 {
 	const struct pool *p = model_pool(m, v->pool);
 
 	for (size_t i = 0; p && v->site && i < p->sights.n; i++) {
 		const struct pool_sight *s = &p->sights.v[i];
 
-		if (s->site == v->site && s->node != but && model_node(m, s->node))
+		if (s->site == v->site && model_node(m, s->node))
 			return s->node;
 	}
 	return 0;

@@ -17,8 +17,8 @@ size_t sites_count(const struct model *m, const struct pool *p, uint32_t site);
 bool sites_differ(const struct model *m, const struct pool *p);
 
 bool sites_reach(const struct model *m, const struct volume *v, uint32_t node);
-/* A node other than @but that has found the site of @v; 0: none. */
-uint32_t sites_finder(const struct model *m, const struct volume *v, uint32_t but);
+/* A node that has found the site of @v; 0: none. */
+uint32_t sites_finder(const struct model *m, const struct volume *v);
 /* The first volume of @g that @node does not reach, or NULL. An owner has all of them open. */
 const struct volume *sites_out_of_reach(const struct model *m, const struct guest *g,
 					uint32_t node);

@@ -43,7 +43,7 @@ static bool is_smaller(const struct volume *v, const struct volume_info *found)
 
 static bool lies_elsewhere(const struct model *m, const struct volume *v, uint32_t node)
 {
-	return !sites_reach(m, v, node) && sites_finder(m, v, node);
+	return !sites_reach(m, v, node) && sites_finder(m, v);
 }
 
 static void elsewhere_json(const struct model *m, const char *pool, uint32_t node, struct jsonw *j)

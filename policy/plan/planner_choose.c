@@ -137,7 +137,7 @@ static void tell_terms(const struct planner *p, const struct ask *a, uint32_t no
 
 static void tell_site(const struct model *m, const struct volume *v, struct buf *out)
 {
-	uint32_t finder = sites_finder(m, v, 0);
+	uint32_t finder = sites_finder(m, v);
 
 	buf_str(out, SAY(" in pool ", v->pool, finder ? SAY(" (", model_node_name(m, finder), " does)") : ""));
 }
