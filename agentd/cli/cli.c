@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/saved.h"
+#include "several.h"
 #include "text.h"
 
 #include <stdarg.h>
@@ -64,7 +65,7 @@ json_t *cli_forced(const struct cli *cli, json_t *params)
 	return params;
 }
 
-void cli_print_json(struct cli *cli, const struct reply *r, const json_t *result)
+static void print_envelope(struct cli *cli, const struct reply *r, const json_t *result)
 {
 	json_t *all = json_pack("{s:I, s:b, s:I, s:O, s:I}", "age_ms", (json_int_t)r->age_ms,
 				"current", (int)r->current, "index", (json_int_t)r->index,
@@ -74,6 +75,14 @@ void cli_print_json(struct cli *cli, const struct reply *r, const json_t *result
 	json_dumpf(all, cli->io->out, JSON_INDENT(2) | JSON_SORT_KEYS | JSON_ENSURE_ASCII);
 	fputc('\n', cli->io->out);
 	json_decref(all);
+}
+
+void cli_print_json(struct cli *cli, const struct reply *r, const json_t *result)
+{
+	if (cli->several)
+		several_keep(cli->several, r, result);
+	else
+		print_envelope(cli, r, result);
 }
 
 bool cli_json(struct cli *cli, const struct reply *r)
@@ -371,7 +380,8 @@ static int run_verb(struct cli *cli, const struct cli_noun *noun)
 	cli->args += skip;
 	cli->n_args -= skip;
 	r = check_args(cli);
-	r = r ? r : cli->verb->run(cli);
+	if (r == 0)
+		r = cli->verb->max == CLI_GUESTS ? several_run(cli) : cli->verb->run(cli);
 	if (r == EXIT_USAGE)
 		name_signs(cli);
 	return r;

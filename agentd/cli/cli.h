@@ -79,11 +79,14 @@ struct cli {
 	const struct cli_verb *verb;
 	char **args;			/* after noun, verb and options */
 	int n_args;
+	struct several *several;	/* while a verb runs for several guests (several.h) */
 	const char *options[OPT_MAX];	/* NULL: not given; "" or its argument */
 };
 
 /* Returns the exit code, having said on stderr what went wrong. */
 typedef int cli_fn(struct cli *cli);
+
+#define CLI_GUESTS (-2)	/* for `max`: the arguments are guests or patterns (several.h) */
 
 struct cli_verb {
 	const char *name;		/* NULL ends a table; "": the noun alone */

@@ -3,6 +3,7 @@
 #include "facts.h"
 #include "follow.h"
 #include "guest_verbs.h"
+#include "several.h"
 #include "show.h"
 
 #include "base/mem.h"
@@ -111,6 +112,16 @@ static int stop_timeout(struct cli *cli, const char *name, int *ret_s)
 	return ret;
 }
 
+static int await_wish(struct cli *cli, void *state)
+{
+	struct follow *f = state;
+	struct reply r;
+	int ret = follow(f, &r) ?: report(cli, f, f->ctx, &r);
+
+	reply_clear(&r);
+	return ret;
+}
+
 static int order_wish(struct cli *cli, const char *name, const struct wish *wish, json_t *params)
 {
 	struct follow f = { .cli = cli,
@@ -120,6 +131,7 @@ static int order_wish(struct cli *cli, const char *name, const struct wish *wish
 			    .timeout_s = START_TIMEOUT_S,
 			    .wait_ms = 1000,
 			    .look = wish->look,
+			    .ctx = (void *)wish,
 			    .failed_code = EXIT_REFUSED };
 	struct reply r;
 	int ret = 0;
@@ -133,14 +145,11 @@ static int order_wish(struct cli *cli, const char *name, const struct wish *wish
 	ret = cli_call(cli, wish->method, cli_forced(cli, params), &r);
 	if (ret == 0 && cli_flag(cli, OPT_NO_WAIT)) {
 		if (!cli_json(cli, &r))
-			fprintf(cli->io->out, "ordered\n");
+			fprintf(cli->io->out, "%s%sordered\n", cli->several ? name : "", cli->several ? ": " : "");
 	} else if (ret == 0) {
 		f.since = (uint64_t)cli_int(r.result, "index");
 		f.began_us = r.now_us;
-		reply_clear(&r);
-		ret = follow(&f, &r);
-		if (ret == 0)
-			ret = report(cli, &f, wish, &r);
+		ret = several_wait(cli, await_wish, &f, sizeof(f));
 	}
 	reply_clear(&r);
 	return ret;
@@ -265,20 +274,20 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "define", "FILE|-", 1, 1, OPT(FORCE),
 	  "make a guest of a specification, or change one that is stopped", run_define, 0 },
 	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "define and start", run_create, 0 },
-	{ "undefine", "GUEST", 1, 1, OPT(FORCE), "forget a guest that is stopped", run_undefine, 0 },
-	{ "start", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "let it run, on the best node", run_start,
+	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(FORCE), "forget a guest that is stopped", run_undefine, 0 },
+	{ "start", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "let it run, on the best node", run_start,
 	  0 },
-	{ "stop", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "ask it to power off; then end it",
+	{ "stop", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "ask it to power off; then end it",
 	  run_stop, 0 },
-	{ "shutdown", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "the same as stop", run_stop, 0 },
-	{ "destroy", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE), "the same as stop --now", run_stop, OPT(NOW) },
-	{ "pause", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE), "let it stand still where it is", run_pause, 0 },
-	{ "resume", "GUEST", 1, 1, OPT(NO_WAIT) | OPT(FORCE), "let it go on", run_resume, 0 },
+	{ "shutdown", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "the same as stop", run_stop, 0 },
+	{ "destroy", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "the same as stop --now", run_stop, OPT(NOW) },
+	{ "pause", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it stand still where it is", run_pause, 0 },
+	{ "resume", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it go on", run_resume, 0 },
 	{ "migrate", "GUEST [NODE]", 1, 2, OPT(NO_WAIT) | OPT(FORCE), "move it while it runs", guest_migrate,
 	  0 },
 	{ "stay", "GUEST", 1, 1, 0, "cancel its migration", run_stay, 0 },
 	{ "manage", "GUEST domus|pacemaker|nobody", 2, 2, 0, "say which side starts, restarts and moves it", run_manage, 0 },
-	{ "clear", "GUEST", 1, 1, 0, "forget its failures; one that was given up is tried anew", run_clear, 0 },
+	{ "clear", "GUEST...", 1, CLI_GUESTS, 0, "forget its failures; one that was given up is tried anew", run_clear, 0 },
 	{ "console", "GUEST", 1, 1, 0, "its serial console, on its node; Ctrl-] ends",
 	  guest_console, 0 },
 	{ 0 }

@@ -290,6 +290,10 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 
 # GUESTS
 
+_GUEST_... stands for several names or patterns as the shell has them: *guest start web1 web2*, *guest stop 'web\*'*. Nothing is ordered unless
+each argument fits a guest. All orders go out first; then the command waits for each guest. A guest that fails keeps no other back, and the exit
+status is that of the first failure. With *--json* the result is a list of {name, exit_code, result}.
+
 *guest list*, *guest show* _GUEST_
 	A guest is *stopped*, *starting*, *running*, *paused* (by a person), *stopping*, *migrating*,
 	*io-error* (stopped by its disk), *lost* (its node is, and not yet proven off), *recovering*
@@ -300,19 +304,19 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	Makes a guest of a specification, or changes one that is stopped. Never starts it. "-" is the
 	standard input. See *SPECIFICATION*.
 
-*guest undefine* _GUEST_ [*--force*]
+*guest undefine* _GUEST_... [*--force*]
 	Forgets a guest that is stopped. Its volumes are kept.
 
-*guest start* _GUEST_ [*--on* _NODE_] [*--force*] [*--no-wait*]
+*guest start* _GUEST_... [*--on* _NODE_] [*--force*] [*--no-wait*]
 	From now on the guest is to run: it is started, and started again elsewhere if its node is lost. Returns
 	when it runs, or says why it does not. *--force* starts it although a rule speaks against it, or in room that a rule reserves.
 	*--on* is refused for a guest that is on another node: *guest migrate* moves it.
 
-*guest stop* _GUEST_ [*--now*] [*--no-wait*] [*--force*]
+*guest stop* _GUEST_... [*--now*] [*--no-wait*] [*--force*]
 	Asks it to power off, and ends it when it has not after the time that its specification allows.
 	*--now* ends it at once, as by pulling its power cord.
 
-*guest pause* _GUEST_ [*--force*], *guest resume* _GUEST_ [*--no-wait*] [*--force*]
+*guest pause* _GUEST_... [*--force*], *guest resume* _GUEST_... [*--no-wait*] [*--force*]
 	Lets it stand still where it is, and go on.
 
 *guest migrate* _GUEST_ [_NODE_] [*--no-wait*] [*--force*]
@@ -330,7 +334,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	has ended. A guest of *pacemaker* follows its resource (*ocf_domus_guest*(7)): no rule applies to it, *node shutdown* leaves it alone, and
 	people's orders need *--force*.
 
-*guest clear* _GUEST_
+*guest clear* _GUEST_...
 	Forgets what has failed before: a guest that is *held* is tried anew, others may come back to a node where they had failed.
 	A guest that waits because its disks lie on a lost node is tried on the other nodes: say this once you have restored the disks there.
 
@@ -339,7 +343,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	One at a time can be on it. The screen is the VNC socket that *guest show* names. Both let in root and the members of
 	the group *domus*; an agent that was started before the group was made lets them in after a restart.
 
-*guest create* _FILE_ [*--on* _NODE_] [*--force*], *guest shutdown* _GUEST_ [*--now*] [*--force*], *guest destroy* _GUEST_ [*--force*]
+*guest create* _FILE_ [*--on* _NODE_] [*--force*], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
 	The same as *define* and *start*; as *stop*; as *stop --now*.
 
 # VOLUMES

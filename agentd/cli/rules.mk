@@ -13,3 +13,4 @@ domus.install := bin
 MANUALS += agentd/cli/domus.8.scd
 cli.units += events
 test_events.may := arena
+cli.units += several

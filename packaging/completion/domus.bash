@@ -40,6 +40,7 @@ _domus() {
 		# "usage: domus guest migrate GUEST [NODE] [OPTIONS]"
 		read -ra usage <<<"${help%%$'\n'*}"
 		kind=${usage[COMP_CWORD + 1]-}
+		[[ ${usage[4]-} == *GUEST...* ]] && kind=GUEST
 		[[ $prev == --* ]] && kind=$(sed -n "s/^  $prev \([A-Z][A-Z]*\).*/\1/p" <<<"$help")
 		if [[ $cur == -* ]]; then
 			words=$(sed -n 's/^  \(--[a-z0-9-]*\).*/\1/p' <<<"$help")

@@ -43,6 +43,7 @@ def _complete(build: Path, tmp_path: Path):
     ("domus gu", {"guest"}),
     ("domus guest st", {"start", "stay", "stop"}),
     ("domus guest start ", {"web1", "web2"}),
+    ("domus guest start web1 ", {"web1", "web2"}),
     ("domus guest migrate web1 ", {"n1"}),
     ("domus guest start web1 --on ", {"n1"}),
     ("domus guest start --f", {"--force"}),

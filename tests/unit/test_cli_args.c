@@ -28,7 +28,7 @@ static void test_usage_errors(void **state)
 		"guest",
 		"guest explode",
 		"guest start",
-		"guest start a b",
+		"guest show a b",
 		"guest list --now",
 		"guest stop web1 --now=yes",
 		"guest start web1 --on",
