@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The guest specification as a value: limits, derived fields, canonical printing. */
+ * The guest specification as a value: its devices, derived fields, copies. */
 #include "spec.h"
-
-#include "base/jsonw.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -43,95 +41,140 @@ static void derive_mac(const struct id *uuid, size_t index, char *ret, size_t si
 		 (unsigned int)(b[4] + index) & 0xff);
 }
 
-void spec_complete(struct guest_spec *spec)
+static void complete_nic(struct guest_spec *spec, size_t i)
 {
-	for (size_t i = 0; i < spec->nics.n; i++) {
-		struct spec_nic *nic = &spec->nics.v[i];
+	char mac[sizeof(spec->nics.v->mac)];
+	size_t index = i;
 
-		if (!nic->mac[0] && !id_is_none(&spec->uuid))
-			derive_mac(&spec->uuid, i, nic->mac, sizeof(nic->mac));
-	}
+	if (spec->nics.v[i].mac[0] || id_is_none(&spec->uuid))
+		return;
+	do
+		derive_mac(&spec->uuid, index++, mac, sizeof(mac));
+	while (spec_nic_with(spec, mac));
+	STRCPY(spec->nics.v[i].mac, mac);
 }
 
-static void print_disks(const struct guest_spec *spec, struct jsonw *j)
+static void complete_state(const struct guest_spec *spec, const char *suffix,
+			   struct spec_disk *state)
+{
+	char name[SPEC_NAME_MAX];
+
+	if (state->volume[0])
+		return;
+	snprintf(name, sizeof(name), "%.52s-%s", spec->name, suffix);
+	STRCPY(state->volume, name);
+	STRCPY(state->pool, spec->disks.n ? spec->disks.v[0].pool : "default");
+}
+
+void spec_complete(struct guest_spec *spec)
+{
+	for (size_t i = 0; i < spec->nics.n; i++)
+		complete_nic(spec, i);
+	if (spec->firmware == SPEC_UEFI)
+		complete_state(spec, spec->secure_boot ? "secureboot" : "uefi", &spec->uefi_vars);
+	if (spec->tpm)
+		complete_state(spec, "tpm", &spec->tpm_state);
+}
+
+const struct spec_disk *spec_volume(const struct guest_spec *spec, size_t i)
 {
 	const struct spec_disk *d;
 
-	jsonw_key(j, "disks");
-	jsonw_array(j);
-	vec_each(d, &spec->disks) {
-		jsonw_object(j);
-		jsonw_kv_str(j, "pool", d->pool);
-		jsonw_kv_bool(j, "readonly", d->readonly);
-		jsonw_kv_str(j, "volume", d->volume);
-		jsonw_object_end(j);
-	}
-	jsonw_array_end(j);
+	if (i < spec->disks.n)
+		return &spec->disks.v[i];
+	i -= spec->disks.n;
+	vec_each(d, &spec->cdroms)
+		if (d->volume[0] && !i--)
+			return d;
+	if (spec->uefi_vars.volume[0] && !i--)
+		return &spec->uefi_vars;
+	return spec->tpm_state.volume[0] && !i ? &spec->tpm_state : NULL;
 }
 
-static void print_nics(const struct guest_spec *spec, struct jsonw *j)
+const struct spec_disk *spec_drive_with(const struct guest_spec *spec, const char *pool,
+					const char *volume)
+{
+	const struct spec_disk *d;
+
+	for (size_t i = 0; (d = spec_volume(spec, i)); i++)
+		if (!strcmp(d->pool, pool) && !strcmp(d->volume, volume))
+			return d;
+	return NULL;
+}
+
+const struct spec_nic *spec_nic_with(const struct guest_spec *spec, const char *mac)
 {
 	const struct spec_nic *nic;
 
-	jsonw_key(j, "nics");
-	jsonw_array(j);
-	vec_each(nic, &spec->nics) {
-		jsonw_object(j);
-		jsonw_kv_str(j, "bridge", nic->bridge);
-		if (nic->mac[0])
-			jsonw_kv_str(j, "mac", nic->mac);
-		jsonw_object_end(j);
-	}
-	jsonw_array_end(j);
+	vec_each(nic, &spec->nics)
+		if (!strcmp(nic->mac, mac))
+			return nic;
+	return NULL;
 }
 
-static void print_resources(const struct guest_spec *spec, struct jsonw *j)
+const struct spec_disk *spec_disk_at(const struct guest_spec *spec, uint32_t slot)
 {
-	const struct spec_resource *r;
+	const struct spec_disk *d;
 
-	if (!spec->resources.n)
-		return;
-	jsonw_key(j, "resources");
-	jsonw_object(j);
-	vec_each(r, &spec->resources)
-		jsonw_kv_u64(j, r->name, r->amount);
-	jsonw_object_end(j);
+	vec_each(d, &spec->disks)
+		if (d->at.slot == slot)
+			return d;
+	return NULL;
 }
 
-static void print_given(struct jsonw *j, const char *key, const char *value)
+const struct spec_nic *spec_nic_at(const struct guest_spec *spec, uint32_t slot)
 {
-	if (value)
-		jsonw_kv_str(j, key, value);
+	const struct spec_nic *nic;
+
+	vec_each(nic, &spec->nics)
+		if (nic->at.slot == slot)
+			return nic;
+	return NULL;
 }
 
-void spec_print(const struct guest_spec *spec, struct buf *out)
+size_t spec_disks_on(const struct guest_spec *spec, enum spec_bus bus)
 {
-	struct jsonw j = jsonw_begin(out);
-	char uuid[ID_TEXT_SIZE];
+	size_t n = 0;
 
-	jsonw_object(&j);
-	print_given(&j, "cmdline", spec->cmdline);
-	print_given(&j, "cpu", spec->cpu);
-	print_disks(spec, &j);
-	if (spec->guest_agent)
-		jsonw_kv_bool(&j, "guest_agent", true);
-	print_given(&j, "initrd", spec->initrd);
-	print_given(&j, "kernel", spec->kernel);
-	jsonw_kv_u64(&j, "memory_mib", spec->memory_mib);
-	jsonw_kv_str(&j, "name", spec->name);
-	print_nics(spec, &j);
-	jsonw_kv_str(&j, "on_crash", spec_after_text(spec->on_crash));
-	jsonw_kv_str(&j, "on_poweroff", spec_after_text(spec->on_poweroff));
-	jsonw_kv_str(&j, "on_reboot", spec_after_text(spec->on_reboot));
-	print_resources(spec, &j);
-	jsonw_kv_u64(&j, "restart_max", spec->restart_max);
-	jsonw_kv_u64(&j, "restart_window_s", spec->restart_window_s);
-	jsonw_kv_u64(&j, "stop_timeout_s", spec->stop_timeout_s);
-	if (!id_is_none(&spec->uuid))
-		jsonw_kv_str(&j, "uuid", id_text(&spec->uuid, uuid));
-	jsonw_kv_u64(&j, "vcpus", spec->vcpus);
-	jsonw_kv_bool(&j, "vnc", spec->vnc);
-	jsonw_object_end(&j);
+	for (size_t i = 0; i < spec->disks.n; i++)
+		n += spec->disks.v[i].bus == bus;
+	return n;
+}
+
+bool spec_is_pc(const struct guest_spec *spec)
+{
+	return spec->machine[0] ? !strstr(spec->machine, "q35") : spec_disks_on(spec, SPEC_IDE) > 0;
+}
+
+uint32_t spec_memory_max(const struct guest_spec *spec)
+{
+	return spec->memory_max_mib ?: spec->memory_mib;
+}
+
+uint32_t spec_vcpus_max(const struct guest_spec *spec)
+{
+	return spec->vcpus_max ?: spec->vcpus;
+}
+
+#define OWN_LIST(list) \
+	((list).cap = (list).n, \
+	 (list).v = (list).n ? mem_dup((list).v, (list).n * sizeof(*(list).v)) : NULL)
+
+struct guest_spec *spec_copy(const struct guest_spec *spec)
+{
+	struct guest_spec *copy = mem_dup(spec, sizeof(*spec));
+	char **const texts[] = { &copy->kernel, &copy->initrd, &copy->cmdline, &copy->cpu,
+				 &copy->description };
+
+	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
+		if (*texts[i])
+			*texts[i] = mem_strdup(*texts[i]);
+	OWN_LIST(copy->disks);
+	OWN_LIST(copy->cdroms);
+	OWN_LIST(copy->nics);
+	OWN_LIST(copy->boot);
+	OWN_LIST(copy->resources);
+	return copy;
 }
 
 void spec_free(struct guest_spec *spec)
@@ -142,6 +185,9 @@ void spec_free(struct guest_spec *spec)
 	free(spec->initrd);
 	free(spec->cmdline);
 	free(spec->cpu);
+	free(spec->description);
+	vec_free(&spec->cdroms);
+	vec_free(&spec->boot);
 	vec_free(&spec->disks);
 	vec_free(&spec->nics);
 	vec_free(&spec->resources);

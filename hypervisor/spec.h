@@ -19,20 +19,59 @@
 #define SPEC_DISKS_MAX	 16
 #define SPEC_NICS_MAX	 8
 #define SPEC_RESOURCES_MAX 16
+#define SPEC_CDROMS_MAX	 4
+#define SPEC_SERIALS_MAX 4
+#define SPEC_VOLUMES_MAX 16		/* disks, media, UEFI variables and TPM state together */
+#define SPEC_PORTS_MAX	 (SPEC_DISKS_MAX + SPEC_NICS_MAX)
+#define SPEC_PORTS_SPARE 8
+#define SPEC_BOOT_MAX	 8
+
+/* The slots of all drives form one row: first the disks. */
+enum { SPEC_SLOT_CDROM = SPEC_DISKS_MAX, SPEC_SLOT_VARS = SPEC_SLOT_CDROM + SPEC_CDROMS_MAX, SPEC_SLOT_TPM, SPEC_DRIVES_MAX };
 
 /* What follows when a guest ends by itself. */
 enum spec_after { SPEC_AFTER_STOP, SPEC_AFTER_RESTART, SPEC_AFTER_MAX, SPEC_AFTER_INVALID = -1 };
 TABLE_DECLARE(spec_after, enum spec_after);	/* "stop", "restart" */
 
+/* In the following structs zero is the default of each member that has no other one named. */
+enum spec_bus { SPEC_VIRTIO, SPEC_SCSI, SPEC_SATA, SPEC_IDE };
+enum spec_cache { SPEC_CACHE_NONE, SPEC_WRITEBACK, SPEC_WRITETHROUGH, SPEC_DIRECTSYNC };
+enum spec_model { SPEC_VIRTIO_NET, SPEC_E1000, SPEC_E1000E, SPEC_RTL8139, SPEC_VMXNET3 };
+enum spec_link { SPEC_LINK_UP, SPEC_LINK_DOWN };
+enum spec_firmware { SPEC_BIOS, SPEC_UEFI };
+enum spec_clock { SPEC_UTC, SPEC_LOCAL_TIME };
+
+/* Where a drive or a card sits (spec_place.h). Invariant: a PCI device has either @port or @address, and other devices have neither. */
+struct spec_place {
+	uint32_t slot;			/* the number in its name: disk1, net0 */
+	uint32_t port;			/* from 1: it can be unplugged */
+	uint32_t address;		/* on the main bus, which lets go of no device */
+	bool given;			/* the text named a part of it */
+};
+
+/* A drive. An empty CD drive has no @volume. */
 struct spec_disk {
 	char pool[SPEC_NAME_MAX];	/* "default" when not given */
 	char volume[SPEC_NAME_MAX];
-	bool readonly;
+	bool readonly, no_discard;
+	enum spec_bus bus;
+	enum spec_cache cache;
+	uint32_t iops, mib_per_s;	/* of reading and writing together */
+	char serial[21];
+	struct spec_place at;
 };
 
 struct spec_nic {
 	char bridge[16];		/* an interface name of the host */
 	char mac[18];			/* given, or derived from the guest's uuid so that it never changes */
+	enum spec_model model;
+	enum spec_link link;
+	uint32_t vlan, mbit_per_s;
+	struct spec_place at;
+};
+
+struct spec_boot {
+	char name[8];			/* "disk", "cdrom" or "net"; with a number: only that one */
 };
 
 /* So much of something that nodes have a fact of that name for: gpu, licences. Nothing that a driver sees to. */
@@ -57,6 +96,17 @@ struct guest_spec {
 	enum spec_after on_poweroff, on_reboot, on_crash;	/* default: stop, restart, restart */
 	uint32_t stop_timeout_s;	/* how long a graceful stop may take before it is killed; default 60 */
 	uint32_t restart_max, restart_window_s;	/* at most so many automatic restarts in this time on one node, then relocated; 0 .. 30, default 3 in 600 */
+
+	/* Since ledger level 6: */
+	char *description;
+	char os[SPEC_NAME_MAX], hostname[254], machine[32];
+	enum spec_firmware firmware;
+	enum spec_clock clock;
+	bool secure_boot, tpm, tablet, no_balloon, cloud_init;
+	uint32_t vcpus_max, memory_max_mib, serials, ports;
+	VEC(struct spec_disk) cdroms;
+	VEC(struct spec_boot) boot;
+	struct spec_disk uefi_vars, tpm_state;
 };
 
 /*
@@ -65,13 +115,32 @@ struct guest_spec {
  * caller sets it), then call spec_complete. @len counts bytes.
  */
 int spec_parse(const char *text, size_t len, struct guest_spec **ret_spec, struct err *ret_err);
-/* Derives what was not given from the uuid (MACs). */
+/* Derives what was not given from uuid and name: MACs, and the volumes for UEFI variables and TPM state. */
 void spec_complete(struct guest_spec *spec);
-/* Canonical JSON: keys sorted, defaults written out; spec_parse of it gives the same value. */
+/* Canonical JSON: keys sorted, the defaults of level 4 written out and no later ones; spec_parse of it gives the same value. */
 void spec_print(const struct guest_spec *spec, struct buf *out);
 void spec_free(struct guest_spec *spec);
 void spec_freep(struct guest_spec **spec);
-/* Whether a definition has a key of this name at its top. */
+struct guest_spec *spec_copy(const struct guest_spec *spec);
+/* The first ledger level whose agents can read what spec_print writes: 4 or 6. */
+unsigned spec_level(const struct guest_spec *spec);
+
+/* The drives that have a volume, counted from 0: disks, media, UEFI variables, TPM state. NULL behind the last. */
+const struct spec_disk *spec_volume(const struct guest_spec *spec, size_t i);
+/* The drive that has this volume, or NULL. */
+const struct spec_disk *spec_drive_with(const struct guest_spec *spec, const char *pool, const char *volume);
+const struct spec_nic *spec_nic_with(const struct guest_spec *spec, const char *mac);
+/* The device in that slot, or NULL. */
+const struct spec_disk *spec_disk_at(const struct guest_spec *spec, uint32_t slot);
+const struct spec_nic *spec_nic_at(const struct guest_spec *spec, uint32_t slot);
+size_t spec_disks_on(const struct guest_spec *spec, enum spec_bus bus);
+/* Whether the machine is the i440FX, which has IDE; else it is the Q35. */
+bool spec_is_pc(const struct guest_spec *spec);
+/* The limits, with their defaults. */
+uint32_t spec_memory_max(const struct guest_spec *spec);
+uint32_t spec_vcpus_max(const struct guest_spec *spec);
+
+/* Whether a definition of level 4 has a key of this name at its top. No fact can have such a name. */
 bool spec_has_key(const char *name);
 bool spec_name_ok(const char *name);
 

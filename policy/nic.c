@@ -28,7 +28,7 @@ static const char *read_text(const char *from, const char *opening, char ret[sta
 
 bool nic_next(const struct guest *g, struct nic *nic)
 {
-	const char *rest = read_text(nic->rest ?: g->spec, "{\"bridge\":\"", nic->bridge);
+	const char *rest = read_text(nic->rest ?: g->spec, "\"bridge\":\"", nic->bridge);
 
 	nic->rest = read_text(rest, ",\"mac\":\"", nic->mac);
 	return nic->rest != NULL;

@@ -98,7 +98,7 @@ static void where(const struct cli *cli, char *ret, size_t size)
 	snprintf(ret, size, "%s%s%s", cli->noun, cli->verb->name[0] ? " " : "", cli->verb->name);
 }
 
-static int connect_once(struct cli *cli)
+int cli_connect(struct cli *cli)
 {
 	const char *suffix = cli->options[OPT_SOCKET];
 	struct err err = { 0 };
@@ -128,7 +128,7 @@ static json_t *with_current(const struct cli *cli, enum method method, json_t *p
 static int call(struct cli *cli, enum method method, json_t *params, bool optional, struct reply *ret)
 {
 	char verb[64];
-	int r = connect_once(cli);
+	int r = cli_connect(cli);
 
 	params = with_current(cli, method, params);
 	*ret = (struct reply){ 0 };

@@ -75,6 +75,7 @@ struct cli {
 	bool connected;
 	bool warned;			/* the last word about it: what is shown may be old */
 	bool leaves;			/* this node is to leave: it hears nothing any more, which is no news */
+	size_t n_made;			/* volumes in all lists of made.h */
 	const char *noun;
 	const struct cli_verb *verb;
 	char **args;			/* after noun, verb and options */
@@ -127,6 +128,8 @@ extern const struct cli_option_info cli_options[OPT_MAX];
 int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 
+/* Connects, unless that is done. 0, or the exit code after the error was told. */
+int cli_connect(struct cli *cli);
 /*
  * Asks the agent, connecting at the first time. On failure the error has been told; returns the
  * exit code. @params is taken over. reply_clear @ret in any case.

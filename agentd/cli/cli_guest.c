@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest: orders about guests, followed until they are carried out. */
+#include "definition.h"
 #include "facts.h"
 #include "follow.h"
 #include "guest_verbs.h"
@@ -7,7 +8,6 @@
 #include "show.h"
 
 #include "base/mem.h"
-#include "base/saved.h"
 #include "text.h"
 
 #include <errno.h>
@@ -198,17 +198,11 @@ static int define(struct cli *cli, char *ret_name, size_t size)
 {
 	_cleanup_(buf_free) struct buf text = { 0 };
 	struct reply r = { 0 };
-	json_t *spec;
 	int ret = cli_read_file(cli, cli->args[0], SPEC_MAX, &text);
 
 	if (ret)
 		return ret;
-	spec = json_stringn(buf_cstr(&text), text.len);
-	if (!spec)
-		return cli_error(cli, EXIT_USAGE, "guest %s: %s: line %zu is not UTF-8: save the file as UTF-8", cli->verb->name,
-				 cli->args[0], saved_bad_line(buf_cstr(&text)));
-	spec = json_pack("{s:o}", "spec", spec);
-	ret = cli_call(cli, METHOD_GUEST_DEFINE, strcmp(cli->verb->name, "define") ? spec : cli_forced(cli, spec), &r);
+	ret = definition_send(cli, buf_cstr(&text), text.len, &r);
 	snprintf(ret_name, size, "%s", cli_str(r.result, "name"));
 	if (ret == 0 && strcmp(cli->verb->name, "define") == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s is defined; start it with: domus guest start %s\n",

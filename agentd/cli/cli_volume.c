@@ -98,7 +98,7 @@ enum verdict volume_create_look(struct follow *f, const struct reply *r, struct 
 	return FOLLOW_ON;
 }
 
-static enum verdict delete_look(struct follow *f, const struct reply *r, struct buf *text)
+enum verdict volume_delete_look(struct follow *f, const struct reply *r, struct buf *text)
 {
 	const json_t *volume = volume_find(r->result, f->ctx);
 
@@ -191,7 +191,7 @@ static int run_delete(struct cli *cli)
 	params = volume_params(&v);
 	if (cli_flag(cli, OPT_ZERO) || cli_flag(cli, OPT_DISCARD))
 		json_object_set_new(params, "wipe", json_string(cli_flag(cli, OPT_ZERO) ? "zero" : "discard"));
-	return volume_order(cli, METHOD_VOLUME_DELETE, params, &v, "is deleted", delete_look);
+	return volume_order(cli, METHOD_VOLUME_DELETE, params, &v, "is deleted", volume_delete_look);
 }
 
 static int order_record(struct cli *cli, enum method method, const char *said)

@@ -15,7 +15,7 @@ const json_t *volume_find(const json_t *list, const struct volume_name *v);
 
 typedef enum verdict volume_look_fn(struct follow *f, const struct reply *r, struct buf *text);
 /* Until it is ready, or nothing is done to it any more. */
-volume_look_fn volume_create_look, volume_change_look;
+volume_look_fn volume_create_look, volume_change_look, volume_delete_look;
 
 /* Orders, and follows until @look is content unless --no-wait. Prints "POOL/NAME @done", or the volume with --json. */
 int volume_order(struct cli *cli, enum method method, json_t *params, struct volume_name *v, const char *done, volume_look_fn *look);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the actions of the grammar build with. */
-#include "policy/lang/meant.h"
+#include "base/meant.h"
 #include "policy/lang/parse.h"
 #include "policy/text.h"
 #include "policy/zone.h"

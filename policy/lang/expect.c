@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The sentence for a word at the wrong place: what was expected, and what may have been meant. */
-#include "policy/lang/meant.h"
+#include "base/meant.h"
 #include "policy/lang/scan.h"
 #include "policy/text.h"
 

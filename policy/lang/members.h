@@ -4,7 +4,7 @@
 #define DOMUS_POLICY_LANG_MEMBERS_H
 
 #include "policy/lang/lang.h"
-#include "policy/lang/meant.h"
+#include "base/meant.h"
 
 #include "base/map.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What statements call by name: groups, windows, zones. They may stand in any order, so this comes after the grammar. */
-#include "policy/lang/meant.h"
+#include "base/meant.h"
 #include "policy/lang/parse.h"
 #include "policy/text.h"
 #include "policy/zone.h"

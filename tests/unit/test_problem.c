@@ -2,7 +2,7 @@
  * Problems as people see them, in the order of the text; and what they may have meant. */
 #include "kit/kit.h"
 
-#include "policy/lang/meant.h"
+#include "base/meant.h"
 #include "policy/lang/problem.h"
 
 #include <string.h>

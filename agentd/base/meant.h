@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * "Did you mean ...?": of many words the one that is most like what was typed. */
-#ifndef DOMUS_POLICY_LANG_MEANT_H
-#define DOMUS_POLICY_LANG_MEANT_H
+#ifndef DOMUS_BASE_MEANT_H
+#define DOMUS_BASE_MEANT_H
 
 #include <stddef.h>
 

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Definitions on their way to the agent. */
+#include "definition.h"
+
+#include "base/saved.h"
+#include "hypervisor/spec_place.h"
+
+#include <string.h>
+
+#define STATE_BYTES (4 << 20) /* one extent of a volume group */
+
+int definition_parse(const json_t *json, struct guest_spec **ret_spec, struct err *ret_err)
+{
+	_cleanup_(mem_freep) char *text = json_dumps(json, JSON_COMPACT);
+
+	return spec_parse(text ?: "", text ? strlen(text) : 0, ret_spec, ret_err);
+}
+
+json_t *definition_next(const json_t *guest)
+{
+	json_t *next = json_object_get(guest, "next_spec");
+
+	return json_is_object(next) ? next : json_object_get(guest, "spec");
+}
+
+static int make_volume(struct cli *cli, const struct spec_disk *state, made_volumes *made)
+{
+	json_auto_t *there = NULL;
+	struct volume_name v;
+	int ret;
+
+	if (!state->volume[0])
+		return 0;
+	STRCPY(v.pool, state->pool);
+	STRCPY(v.name, state->volume);
+	ret = volume_fetch(cli, &v, &there);
+	if (ret || there)
+		return ret;
+	return made_add(
+		cli, made, METHOD_VOLUME_CREATE,
+		json_pack("{s:s, s:s, s:i}", "pool", v.pool, "name", v.name, "size", STATE_BYTES));
+}
+
+/* The agent finds the same names, by the same call. */
+int definition_make_state(struct cli *cli, const struct guest_spec *spec, made_volumes *made)
+{
+	_cleanup_(spec_freep) struct guest_spec *whole = spec_copy(spec), *runs = NULL,
+						*next = NULL;
+	struct reply r;
+	int ret;
+
+	if (spec->firmware != SPEC_UEFI && !spec->tpm)
+		return 0;
+	ret = cli_connect(cli);
+	if (ret)
+		return ret;
+	if (client_call(&cli->client, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", spec->name),
+			&r) == REPLY_OK) {
+		definition_parse(json_object_get(r.result, "spec"), &runs, NULL);
+		definition_parse(definition_next(r.result), &next, NULL);
+	}
+	reply_clear(&r);
+	spec_inherit(whole, runs, next);
+	return make_volume(cli, &whole->uefi_vars, made)
+		       ?: make_volume(cli, &whole->tpm_state, made);
+}
+
+int definition_send(struct cli *cli, const char *text, size_t len, struct reply *ret)
+{
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	json_auto_t *params = json_pack("{s:s%}", "spec", text, len);
+	made_volumes made = { 0 };
+	int code = 0;
+
+	*ret = (struct reply){ 0 };
+	if (!params)
+		return cli_error(cli, EXIT_USAGE,
+				 "guest %s: %s: line %zu is not UTF-8: save the file as UTF-8",
+				 cli->verb->name, cli->args[0], saved_bad_line(text));
+	if (!strcmp(cli->verb->name, "define")) /* the --force of other verbs is about the start */
+		cli_forced(cli, params);
+	if (spec_parse(text, len, &spec, NULL) == 0) /* else the agent says what is wrong */
+		code = definition_make_state(cli, spec, &made);
+	if (code == 0)
+		code = cli_call(cli, METHOD_GUEST_DEFINE, json_incref(params), ret);
+	return made_end(cli, &made, code);
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Definitions on their way to the agent. Each call returns 0, or the exit code after it has told why. */
+#ifndef DOMUS_CLI_DEFINITION_H
+#define DOMUS_CLI_DEFINITION_H
+
+#include "made.h"
+
+#include "hypervisor/spec.h"
+
+/*
+ * Defines a guest by the JSON in @text, with the volumes for its UEFI variables and its TPM. Prints
+ * no result. reply_clear @ret in any case.
+ */
+int definition_send(struct cli *cli, const char *text, size_t len, struct reply *ret);
+
+/* Makes those of the two volumes that @spec needs and that are not there. */
+int definition_make_state(struct cli *cli, const struct guest_spec *spec, made_volumes *made);
+
+/* As spec_parse. */
+int definition_parse(const json_t *json, struct guest_spec **ret_spec, struct err *ret_err);
+/* Of a guest as guest.show gives it: the definition for its next start. Borrowed. */
+json_t *definition_next(const json_t *guest);
+
+#endif

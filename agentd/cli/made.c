@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Volumes that a verb makes on its way. While there are any, the signals that would end the
+ * program are blocked: a wait notices them, and they arrive once the volumes are gone. */
+#include "made.h"
+
+#include <signal.h>
+#include <string.h>
+
+#define TIMEOUT_S (24 * 3600) /* a copy takes as long as its volume is large */
+
+static const int endings[] = { SIGINT, SIGTERM, SIGHUP };
+
+static void mask_endings(int how)
+{
+	sigset_t set;
+
+	sigemptyset(&set);
+	for (size_t i = 0; i < ARRAY_SIZE(endings); i++) {
+		struct sigaction now;
+
+		if (sigaction(endings[i], NULL, &now) == 0 && now.sa_handler != SIG_IGN)
+			sigaddset(&set, endings[i]);
+	}
+	sigprocmask(how, &set, NULL);
+}
+
+static enum verdict made_look(struct follow *f, const struct reply *r, struct buf *text)
+{
+	sigset_t pending;
+
+	sigpending(&pending);
+	for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
+		if (sigismember(&pending, endings[i])) {
+			buf_str(text, "interrupted");
+			return FOLLOW_FAILED;
+		}
+	return volume_create_look(f, r, text);
+}
+
+static int await(struct cli *cli, struct volume_name v, volume_look_fn *look)
+{
+	json_auto_t *filter = volume_params(&v);
+	struct follow f = { .cli = cli,
+			    .method = METHOD_VOLUME_LIST,
+			    .name = v.name,
+			    .filter = filter,
+			    .timeout_s = TIMEOUT_S,
+			    .wait_ms = 250,
+			    .look = look,
+			    .failed_code = 1,
+			    .ctx = &v };
+	struct reply r;
+	int ret = follow(&f, &r);
+
+	reply_clear(&r);
+	return ret;
+}
+
+static int order(struct cli *cli, enum method method, json_t *params)
+{
+	struct reply r;
+	int ret = cli_call(cli, method, params, &r);
+
+	reply_clear(&r);
+	return ret;
+}
+
+int volume_fetch(struct cli *cli, const struct volume_name *v, json_t **ret_volume)
+{
+	struct reply r;
+	int ret = cli_call_filtered(cli, METHOD_VOLUME_LIST, volume_params(v), &r);
+
+	if (ret == 0)
+		*ret_volume = json_deep_copy(volume_find(r.result, v));
+	reply_clear(&r);
+	return ret;
+}
+
+int volume_delete(struct cli *cli, const struct volume_name *v)
+{
+	json_auto_t *volume = NULL;
+	int ret = volume_fetch(cli, v, &volume);
+	bool unfinished = !strcmp(cli_str(volume, "state"), "creating");
+
+	if (ret || !volume)
+		return ret;
+	ret = order(cli, unfinished ? METHOD_VOLUME_CANCEL : METHOD_VOLUME_DELETE,
+		    volume_params(v));
+	if (ret && unfinished) { /* it has just been finished, or cannot be given up */
+		await(cli, *v, volume_create_look);
+		ret = order(cli, METHOD_VOLUME_DELETE, volume_params(v));
+	}
+	return ret ?: await(cli, *v, volume_delete_look);
+}
+
+int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *params)
+{
+	struct volume_name v = { 0 };
+	int ret;
+
+	STRCPY(v.pool, cli_str(params, "pool"));
+	STRCPY(v.name, cli_str(params, "name"));
+	mask_endings(SIG_BLOCK);
+	ret = order(cli, method, params);
+	if (ret == 0) {
+		vec_push(made, v);
+		cli->n_made++;
+	}
+	return ret ?: await(cli, v, made_look);
+}
+
+int made_end(struct cli *cli, made_volumes *made, int exit_code)
+{
+	for (size_t i = made->n; exit_code && exit_code != EXIT_UNKNOWN && i-- > 0;)
+		volume_delete(cli, &made->v[i]);
+	cli->n_made -= made->n;
+	vec_free(made);
+	if (!cli->n_made)
+		mask_endings(SIG_UNBLOCK);
+	return exit_code;
+}

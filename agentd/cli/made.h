@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Volumes that a verb makes on its way, and deletes again if it fails or is interrupted. Each call
+ * waits for its end, prints no result, and returns 0 or the exit code after it has told why. */
+#ifndef DOMUS_CLI_MADE_H
+#define DOMUS_CLI_MADE_H
+
+#include "volume.h"
+
+#include "base/vec.h"
+
+/* Zero-initialised is empty. */
+typedef VEC(struct volume_name) made_volumes;
+
+/* Orders a new volume by @method. @params, which are taken over, hold its "pool" and "name". */
+int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *params);
+/* Deletes the volumes if @exit_code says that the verb has failed, and frees the list. Returns @exit_code. */
+int made_end(struct cli *cli, made_volumes *made, int exit_code);
+
+int volume_delete(struct cli *cli, const struct volume_name *v);
+/* A new reference to the volume as volume.list shows it; NULL: there is none. */
+int volume_fetch(struct cli *cli, const struct volume_name *v, json_t **ret_volume);
+
+#endif
