@@ -45,6 +45,7 @@ struct agent {
 	struct fence_runner fence;
 	struct corosync *corosync;
 	struct corosync_end *corosync_end;
+	struct side *side;
 	struct goodbye *goodbye;
 	struct engine *engine;
 	struct ctl *ctl;
@@ -153,6 +154,7 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	    incarnation_read(a->options.run_dir, &a->env, &conf.incarnation, ret_err) < 0)
 		return ret_err->code;
 	a->engine = engine_new(&conf);
+	a->side = corosync_side_new(a->loop);
 	a->storage = storage_new(&a->env, &children, list_backends(a));
 	storage_set_secrets(a->storage, a->options.secrets_dir);
 	a->fence = pcmk_runner_new(a->options.fence_dir);
@@ -176,7 +178,7 @@ static void listen_again(void *ctx)
 	struct agent *a = ctx;
 	struct err err;
 
-	if (ctl_new(&a->env, a->engine, a->options.socket, &a->ctl, &err) < 0)
+	if (ctl_new(&a->env, a->engine, a->side, a->options.socket, &a->ctl, &err) < 0)
 		env_timer(&a->env, &a->listening, LISTEN_US, listen_again, a);
 	else
 		log_info("the local API can be used now");
@@ -199,7 +201,7 @@ static int run(struct agent *a, struct err *ret_err)
 	struct engine_parts parts = { .env = a->env, .store = a->store, .storage = a->storage, .driver = a->driver,
 				      .fence = a->fence, .log = log_text, .host = look_at_host, .host_ctx = a };
 
-	int r = ctl_new(&a->env, a->engine, a->options.socket, &a->ctl, ret_err);
+	int r = ctl_new(&a->env, a->engine, a->side, a->options.socket, &a->ctl, ret_err);
 
 	if (r < 0 && r != -EADDRINUSE)
 		return r;
@@ -220,6 +222,7 @@ static int run(struct agent *a, struct err *ret_err)
 static void close_parts(struct agent *a)
 {
 	ctl_free(a->ctl);
+	corosync_side_free(a->side);
 	env_cancel(&a->env, &a->leaving);
 	env_cancel(&a->env, &a->listening);
 	corosync_end_free(a->corosync_end);

@@ -12,6 +12,7 @@
 #include "base/id.h"
 #include "base/table.h"
 #include "hypervisor/spec.h"
+#include "hypervisor/visit.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -189,6 +190,8 @@ struct driver_ops {
 	void (*adopt)(void *drv);
 	/* Remembers a number for as long as the process lives, over restarts of the agent (written before the call returns). 0 = none. */
 	int (*note)(void *drv, struct domain *d, uint64_t note, struct err *ret_err);
+	/* See visit.h. -EBUSY: the process does not answer, or has not answered the last visit of this kind. */
+	int (*visit)(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err);
 	void (*info)(void *drv, const struct domain *d, struct domain_info *ret_info);
 	void (*free)(void *drv);		/* lets go of the processes, which go on; NULL is accepted */
 };

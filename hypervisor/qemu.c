@@ -143,6 +143,7 @@ void qemu_gone(struct domain *d, const char *why)
 	memset(&d->kills, 0, sizeof(d->kills));
 	qemu_remove_files(q, &d->info.uuid);
 	qemu_taps_leave(d);
+	qemu_visits_end(d);
 	/* Whoever hears it may begin anew at once. */
 	forget(d);
 	qemu_event(d, DOMAIN_EV_GONE, why);
@@ -362,6 +363,7 @@ static const struct driver_ops qemu_ops = {
 	.grown = qemu_grown,
 	.adopt = qemu_adopt,
 	.note = qemu_note,
+	.visit = qemu_visit,
 	.info = qemu_info,
 	.free = qemu_free,
 };

@@ -118,6 +118,7 @@ struct domain {
 	struct env_timer *adopt_deadline;
 	char run_state[32];
 	struct qemu_send send;
+	struct visit visits[VISIT_KIND_MAX]; /* under way, if @done is set */
 	struct snapshot_params snapshot; /* while that is under way */
 	unsigned snapshot_disk;          /* from which on the old one is still to be forgotten */
 	struct qemu_copies copies;
@@ -228,6 +229,11 @@ void qemu_press_on(struct domain *d);
 /* qemu_port.c: whether the guest says that it is ready. */
 void qemu_port_ask(struct domain *d);
 void qemu_port_event(struct domain *d, const struct json_t *data);
+
+/* qemu_visit.c, qemu_usage.c: see visit.h. */
+int qemu_visit(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err);
+void qemu_visits_end(struct domain *d); /* the process is gone: they fail */
+int qemu_usage_read(const struct domain *d, const struct json_t *blockstats, struct usage *ret, struct err *ret_err);
 
 /* qemu_adopt.c. */
 void qemu_adopt(void *drv);

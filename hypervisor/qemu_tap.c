@@ -97,14 +97,12 @@ static int configure(const char *tap, const struct spec_nic *nic, struct err *re
  */
 static int make_tap(const struct id *uuid, size_t index, struct ifreq *req)
 {
-	const uint8_t *b = uuid->b;
 	int fd = open("/dev/net/tun", O_RDWR | O_CLOEXEC | O_NONBLOCK);
 
 	if (fd < 0)
 		return -1;
 	req->ifr_flags = IFF_TAP | IFF_NO_PI | IFF_VNET_HDR;
-	snprintf(req->ifr_name, sizeof(req->ifr_name), "dom%02x%02x%02x%02x%02x%x", b[0], b[1],
-		 b[2], b[3], b[4], (unsigned int)index & 0xf);
+	qemu_tap_name(uuid, index, req->ifr_name);
 	if (ioctl(fd, TUNSETIFF, req) < 0) {
 		int saved = errno;
 
@@ -135,4 +133,12 @@ int qemu_tap_open(const struct id *uuid, size_t index, const struct spec_nic *ni
 		return r;
 	}
 	return fd;
+}
+
+void qemu_tap_name(const struct id *uuid, size_t index, char ret[static QEMU_TAP_NAME_MAX])
+{
+	const uint8_t *b = uuid->b;
+
+	snprintf(ret, QEMU_TAP_NAME_MAX, "dom%02x%02x%02x%02x%02x%x", b[0], b[1], b[2], b[3], b[4],
+		 (unsigned int)index & 0xf);
 }

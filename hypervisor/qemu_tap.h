@@ -7,6 +7,9 @@
 #include "base/id.h"
 #include "spec.h"
 
+#define QEMU_TAP_NAME_MAX 16
+void qemu_tap_name(const struct id *uuid, size_t index, char ret[static QEMU_TAP_NAME_MAX]);
+
 /*
  * Makes the tap of NIC number @index of guest @uuid and plugs it into its bridge. Returns the
  * descriptor (close-on-exec), or -ENODEV when there is no such bridge,

@@ -22,7 +22,7 @@ static void forget_domain(struct sim_driver *drv, struct domain *d)
 
 static void tell_next(void *ctx);
 
-static struct sim_notice *notice_add(struct sim_driver *drv, struct domain *d)
+struct sim_notice *sim_notice_add(struct sim_driver *drv, struct domain *d)
 {
 	struct sim_notice *n = vec_add(&drv->notices);
 
@@ -36,7 +36,7 @@ static struct sim_notice *notice_add(struct sim_driver *drv, struct domain *d)
 static void notice_done(struct sim_driver *drv, struct sim_waiter waiter, int code,
 			const char *text)
 {
-	struct sim_notice *n = notice_add(drv, NULL);
+	struct sim_notice *n = sim_notice_add(drv, NULL);
 
 	n->waiter = waiter;
 	if (code)
@@ -49,6 +49,8 @@ static void tell(struct sim_driver *drv, struct sim_notice *n)
 		drv->events->adopted(drv->ctx);
 	else if (n->found)
 		drv->events->found(drv->ctx, n->domain);
+	else if (n->visit.done)
+		n->visit.done(n->visit.ctx, &(struct visit_result){ .err = n->err, .usage = n->usage });
 	else if (n->waiter.done)
 		n->waiter.done(n->waiter.ctx, &n->err);
 	else
@@ -74,7 +76,7 @@ void sim_tell(struct sim_process *p, enum domain_event event, const char *why)
 
 	if (!p->domain || (p->domain->deaf && event != DOMAIN_EV_GONE))
 		return;
-	n = notice_add(p->domain->driver, p->domain);
+	n = sim_notice_add(p->domain->driver, p->domain);
 	n->event = event;
 	err_set(&n->err, 0, "guest %s: %s", p->info.name, why);
 }
@@ -304,7 +306,7 @@ static void adopt(struct sim_driver *drv, struct sim_process *p)
 
 	if (sim_fault(p, SIM_ADOPT))
 		env_timer(&drv->env, &d->deaf, drv->world->conf.deaf_us, answers_again, d);
-	notice_add(drv, d)->found = true;
+	sim_notice_add(drv, d)->found = true;
 }
 
 static void sim_adopt(void *ctx)
@@ -316,7 +318,7 @@ static void sim_adopt(void *ctx)
 	while (!drv->cut && (p = map_next(drv->world->processes, &it)))
 		if (strcmp(p->node, drv->node) == 0 && !p->domain)
 			adopt(drv, p);
-	notice_add(drv, NULL)->adopted = true;
+	sim_notice_add(drv, NULL)->adopted = true;
 }
 
 static int sim_note(void *drv, struct domain *d, uint64_t note, struct err *ret_err)
@@ -391,6 +393,7 @@ static const struct driver_ops sim_ops = {
 	.grown = sim_grown,
 	.adopt = sim_adopt,
 	.note = sim_note,
+	.visit = sim_visit,
 	.info = sim_info,
 	.free = sim_free,
 };

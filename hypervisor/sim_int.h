@@ -83,6 +83,8 @@ struct sim_notice {
 	bool found, adopted; /* instead of an event or a completion */
 	struct sim_waiter waiter;
 	struct err err;
+	struct visit visit; /* or the end of this visit */
+	struct usage usage;
 };
 
 struct sim_driver {
@@ -106,6 +108,12 @@ void sim_step_done(struct sim_process *p, int code, const char *why);
  */
 void sim_driver_cut(struct sim_driver *drv);
 void sim_tell_gone(struct sim_process *p, const char *why);
+
+/* A new notice, for the caller to fill in. */
+struct sim_notice *sim_notice_add(struct sim_driver *drv, struct domain *d);
+
+/* sim_visit.c. */
+int sim_visit(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err);
 
 /* sim_world.c: processes. */
 struct sim_process *sim_find(const struct sim_world *w, const char *node, const struct id *uuid);

@@ -15,7 +15,7 @@ set -eu
 build="gcc libc6-dev make pkg-config python3 libglib2.0-dev libqb-dev libcpg-dev libquorum-dev
 	libvotequorum-dev libcmap-dev libcfg-dev libcorosync-common-dev libsqlite3-dev
 	libjansson-dev libssl-dev libxml2-dev libdevmapper-dev libiscsi-dev pacemaker-dev bison flex scdoc"
-tests="libcmocka-dev clang-format shellcheck binutils openssl"
+tests="libcmocka-dev clang-format shellcheck binutils openssl libxen-dev openssh-client openssh-server"
 lab="corosync python3-pytest nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
 	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt"
 all="$build $tests $lab"
@@ -78,7 +78,7 @@ have_lists() {
 install() {
 	# Other packages bring these along; Pacemaker's unit would start corosync too.
 	new_daemons=
-	for daemon in corosync tgt pacemaker logd; do
+	for daemon in corosync tgt pacemaker logd ssh; do
 		[ -e "/lib/systemd/system/$daemon.service" ] || new_daemons="$new_daemons $daemon"
 	done
 	forbid_daemons

@@ -14,6 +14,7 @@
 
 const struct cli_noun cli_nouns[] = {
 	{ "status", "the cluster at a glance", cli_status_verbs },
+	{ "top", "what the guests use", cli_top_verbs },
 	{ "cluster", "give birth to a cluster, join one", cli_cluster_verbs },
 	{ "arm", "let policy act by itself again", cli_arm_verbs },
 	{ "disarm", "keep policy's hands off while people work", cli_disarm_verbs },

@@ -43,6 +43,7 @@ enum cli_option {
 	OPT_RULES,
 	OPT_LOSSES,
 	OPT_STOP,
+	OPT_TEXT,
 	OPT_FORMAT,
 	OPT_SPARSE,
 	OPT_SHARED,
@@ -60,6 +61,7 @@ struct cli_io {
 	FILE *in, *out, *err;
 	bool in_tty, out_tty;
 	const char *socket;		/* DOMUS_SOCKET, or NULL */
+	const char *ssh;		/* the command that reaches other nodes; NULL or "": none */
 	/* As client_connect. */
 	enum reply_code (*connect)(void *ctx, const char *suffix, struct client *ret,
 				   struct err *ret_err);
@@ -107,7 +109,7 @@ struct cli_noun {
 
 extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[],
 	cli_fence_verbs[], cli_pool_verbs[], cli_volume_verbs[], cli_snapshot_verbs[], cli_image_verbs[],
-	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[],
+	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[],
 	cli_events_verbs[], cli_why_verbs[], cli_request_verbs[], cli_ledger_verbs[], cli_check_verbs[],
 	cli_plan_verbs[], cli_export_verbs[], cli_arm_verbs[], cli_disarm_verbs[], cli_policy_verbs[], cli_capacity_verbs[];
 extern const struct cli_noun cli_nouns[];	/* ends with a NULL name */

@@ -282,7 +282,10 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "stay", "GUEST", 1, 1, 0, "cancel its migration", run_stay, 0 },
 	{ "manage", "GUEST domus|pacemaker|nobody", 2, 2, 0, "say which side starts, restarts and moves it", run_manage, 0 },
 	{ "clear", "GUEST...", 1, CLI_GUESTS, 0, "forget its failures; one that was given up is tried anew", run_clear, 0 },
-	{ "console", "GUEST", 1, 1, 0, "its serial console, on its node; Ctrl-] ends",
-	  guest_console, 0 },
+	{ "console", "GUEST [PORT]", 1, 2, 0, "its serial console; Ctrl-] ends", guest_console, 0 },
+	{ "vnc", "GUEST [PORT|-]", 1, 2, 0, "offer its screen to your VNC viewer", guest_vnc, 0 },
+	{ "screenshot", "GUEST [FILE|-]", 1, 2, 0, "its screen as a PNG file", guest_screenshot, 0 },
+	{ "send-key", "GUEST KEYS...|-", 2, -1, OPT(TEXT), "press keys, such as ctrl-alt-del", guest_send_key, 0 },
+	{ "top", "[GUEST...]", 0, -1, 0, "the same as domus top", guest_top, 0 },
 	{ 0 }
 };

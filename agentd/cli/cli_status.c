@@ -147,7 +147,7 @@ static void guests(struct cli *cli, const struct reply *r)
 static int run_status(struct cli *cli)
 {
 	struct reply r;
-	int ret = cli_call(cli, METHOD_STATUS, NULL, &r);
+	int ret = cli_call_filtered(cli, METHOD_STATUS, cli_flag(cli, OPT_JSON) ? json_pack("{s:b}", "usage", 1) : NULL, &r);
 
 	if (ret == 0 && !cli_json(cli, &r)) {
 		if (!r.current)

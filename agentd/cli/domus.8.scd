@@ -338,13 +338,41 @@ status is that of the first failure. With *--json* the result is a list of {name
 	Forgets what has failed before: a guest that is *held* is tried anew, others may come back to a node where they had failed.
 	A guest that waits because its disks lie on a lost node is tried on the other nodes: say this once you have restored the disks there.
 
-*guest console* _GUEST_
-	Its serial console, on the node where it runs; elsewhere that node is named. *Ctrl-]* ends.
-	One at a time can be on it. The screen is the VNC socket that *guest show* names. Both let in root and the members of
-	the group *domus*; an agent that was started before the group was made lets them in after a restart.
-
 *guest create* _FILE_ [*--on* _NODE_] [*--force*], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
 	The same as *define* and *start*; as *stop*; as *stop --now*.
+
+# CONSOLE, SCREEN AND USE
+
+*console*, *vnc*, *screenshot* and *send-key* work on each node, for root and the members of the group *domus* (an agent that was started before
+the group was made lets them in after a restart). For a guest on another node they run *ssh* _NODE_ *domus* ... as the caller; the agents open no port.
+_NODE_ is the node's name in the cluster: *ssh_config*(5) can give it an address and a user. The variable *DOMUS_SSH* replaces the command, as in
+DOMUS_SSH='ssh -l root'. If it is empty, or ssh fails, the node is named and the exit status is 4.
+
+*guest console* _GUEST_ [_PORT_]
+	Its serial console, or its serial port 1, 2 or 3. One caller at a time can be on a port. *Ctrl-]* ends, and so do a migration and the end of the
+	standard input. After piped input the guest's answer is shown until it is silent for half a second, for 3 s at most.
+
+*guest vnc* _GUEST_ [_PORT_|-]
+	Offers its screen on that port of 127.0.0.1, or on the first free one from 5900, until the standard input ends. Only viewers of the caller (also from
+	before *sudo*) and of root are let in, one at a time. After a migration the viewer connects again. With "-" VNC is spoken on standard input and output.
+	From a desktop: ssh -L 5900:127.0.0.1:5900 n1 domus guest vnc web1 5900
+
+*guest screenshot* _GUEST_ [_FILE_|-]
+	Writes its screen as PNG, by default to _GUEST_.png.
+
+*guest send-key* _GUEST_ _KEYS_...|- [*--text*]
+	Presses keys, one argument after the other: *ctrl-alt-del*, *alt-sysrq-s*, *down down ret*. The names are QEMU's: letters, digits, f1 to f12, ret, spc, tab, esc,
+	backspace, up, pgdn, minus, dot and so on. Arguments such as KEY_LEFTALT KEY_F2 are pressed together, as *virsh* does. *--text* types the arguments
+	as on a US keyboard. "-" reads the standard input instead, which keeps a password off the command line. Keys enter neither the ledger nor a log.
+
+*top* [_GUEST_...], *guest top* [_GUEST_...]
+	What the guests of all nodes use, the busiest first: processor (100 is one whole processor), memory that the process holds on its node, disks and network.
+	A terminal shows it anew each second; a pipe and *--json* get one second's figures. A guest has none ("-", null) if its node does not answer within
+	0.3 s or runs version 0.1. Nodes measure only when they are asked, at most twice a second for each node that asks, and the ledger keeps nothing of it.
+
+	In *top --json* and *status --json* each guest has *usage*: resident_bytes, and the counters cpu_us, disk_read_bytes, disk_written_bytes, disk_reads,
+	disk_writes, net_received_bytes and net_sent_bytes, which begin anew at a start or a migration. Each has a rate, such as cpu_us_per_s: the mean
+	over interval_us, which is the time since this node was last asked, or else the life of the process.
 
 # VOLUMES
 

@@ -7,6 +7,10 @@
 
 int guest_list(struct cli *cli);
 int guest_show(struct cli *cli);
+int guest_top(struct cli *cli);
+int guest_vnc(struct cli *cli);
+int guest_send_key(struct cli *cli);
+int guest_screenshot(struct cli *cli);
 int guest_migrate(struct cli *cli);
 int guest_console(struct cli *cli);
 

@@ -30,6 +30,7 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_RULES] = { "--rules", "FILE", "by these rules, not by those in force" },
 	[OPT_LOSSES] = { "--losses", "N", "how many fail together; default: what a reserve rule says, else 1" },
 	[OPT_STOP] = { "--stop", NULL, "do not wait for migrations: ask its guests to stop" },
+	[OPT_TEXT] = { "--text", NULL, "type a text, as on a US keyboard" },
 	[OPT_FORMAT] = { "--format", "FORMAT", "of a volume raw or qcow2; of an image also vmdk, vdi, vhdx, vpc" },
 	[OPT_SPARSE] = { "--sparse", NULL, "take space only when it is written to" },
 	[OPT_SHARED] = { "--shared", NULL, "for several guests at a time: safe only with a cluster file system on it" },

@@ -22,6 +22,7 @@ int main(int argc, char **argv)
 		.in_tty = isatty(STDIN_FILENO),
 		.out_tty = isatty(STDOUT_FILENO),
 		.socket = getenv("DOMUS_SOCKET"),
+		.ssh = getenv("DOMUS_SSH") ?: "ssh",
 		.connect = connect_agent,
 	};
 

@@ -83,8 +83,14 @@ struct api *api_new(const struct env *env, struct engine *engine, api_reply_fn *
 
 	*api = (struct api){ .env = *env, .engine = engine, .reply = reply_fn, .reply_ctx = ctx };
 	api->dispatch = dispatch_new(env, methods, ARRAY_SIZE(methods), &ops, api);
+	api->meter = meter_new(env, engine, engine_changed, api);
 	engine_watch(engine, engine_changed, api);
 	return api;
+}
+
+void api_connect(struct api *api, struct side *side)
+{
+	meter_connect(api->meter, side);
 }
 
 void api_free(struct api *api)
@@ -96,6 +102,8 @@ void api_free(struct api *api)
 	api_ledger_gone(api, NULL);
 	vec_free(&api->checking);
 	api_fence_gone(api);
+	api_visitors_free(api);
+	meter_free(api->meter);
 	free(api);
 }
 

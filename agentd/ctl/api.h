@@ -4,6 +4,7 @@
 #define DOMUS_CTL_API_H
 
 #include "base/env.h"
+#include "cluster/side.h"
 #include "engine/engine.h"
 
 #include "ipc.h"
@@ -16,6 +17,7 @@ typedef void api_reply_fn(void *ctx, struct ipc_client *client, const char *text
  */
 struct api;
 struct api *api_new(const struct env *env, struct engine *engine, api_reply_fn *reply, void *ctx);
+void api_connect(struct api *api, struct side *side);	/* to the other nodes, for their guests' figures */
 void api_free(struct api *api);	/* abandons waiting requests, unanswered. Accepts NULL */
 
 void api_request(struct api *api, struct ipc_client *client, const struct peer *peer,

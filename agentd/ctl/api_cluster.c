@@ -198,15 +198,18 @@ void api_status(void *ctx, struct call *call)
 {
 	struct api *api = ctx;
 	struct engine_status s;
-	struct jsonw *j = call_result(call);
+	struct jsonw *j;
 
+	if (api_await_usage(api, call))
+		return;
+	j = call_result(call);
 	engine_status(api->engine, &s);
 	jsonw_object(j);
 	jsonw_key(j, "alarms");
 	api_alarms_json(api, j);
 	ledger_json(api, &s, j);
 	jsonw_key(j, "guests");
-	api_guests_json(api, j);
+	api_guests_json(api, call->params.usage, j);
 	jsonw_key(j, "nodes");
 	api_nodes_json(api, j);
 	jsonw_key(j, "operations");

@@ -278,6 +278,7 @@ void api_guest_console(void *ctx, struct call *call)
 	jsonw_kv_bool(j, "here", here);
 	api_node_json(j, "node", engine_model(api->engine), g->owner.node);
 	jsonw_kv_str(j, "path", here ? info.serial : NULL);
+	jsonw_kv_str(j, "vnc", here && info.vnc[0] ? info.vnc : NULL);
 	jsonw_object_end(j);
 	call_answer(call);
 }

@@ -145,7 +145,7 @@ static void domain_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_object_end(j);
 }
 
-void api_guests_json(struct api *api, struct jsonw *j)
+void api_guests_json(struct api *api, bool usage, struct jsonw *j)
 {
 	struct map_iter it = { 0 };
 	const struct guest *g;
@@ -154,6 +154,10 @@ void api_guests_json(struct api *api, struct jsonw *j)
 	while ((g = map_next(engine_model(api->engine)->guests, &it))) {
 		jsonw_object(j);
 		brief_json(api, g, j);
+		if (usage) {
+			jsonw_key(j, "usage");
+			meter_json(api->meter, g, j);
+		}
 		jsonw_object_end(j);
 	}
 	jsonw_array_end(j);
@@ -161,7 +165,9 @@ void api_guests_json(struct api *api, struct jsonw *j)
 
 void api_guest_list(void *ctx, struct call *call)
 {
-	api_guests_json(ctx, call_result(call));
+	if (api_await_usage(ctx, call))
+		return;
+	api_guests_json(ctx, call->params.usage, call_result(call));
 	call_answer(call);
 }
 

@@ -5,6 +5,7 @@
 
 #include "api.h"
 #include "dispatch.h"
+#include "meter.h"
 #include "policy/command.h"
 
 /* A large thing that goes out or comes in, in parts. */
@@ -23,6 +24,8 @@ struct api {
 	VEC(struct checking *) checking;	/* api_check.c's: under way */
 	VEC(struct setting *) settings;		/* api_fence.c's: likewise */
 	struct transfer out, in;
+	VEC(struct visitor *) visitors;		/* api_visit.c's: under way */
+	struct meter *meter;
 };
 
 /* Of init, join and import: answers when this node is a member that has caught up; or at once when @r says why not. */
@@ -71,7 +74,11 @@ void api_facts_json(struct jsonw *j, const facts *list);
 /* The lists that `status` has in it too. */
 void api_alarms_json(struct api *api, struct jsonw *j);
 void api_nodes_json(struct api *api, struct jsonw *j);
-void api_guests_json(struct api *api, struct jsonw *j);
+void api_guests_json(struct api *api, bool usage, struct jsonw *j);
+
+/* True: the call wants figures that are being gathered; its handler is called again when they are there. */
+bool api_await_usage(struct api *api, struct call *call);
+void api_visitors_free(struct api *api);
 
 /* Writes and reads the text by which an order can be asked for. parse: 0 or -EINVAL. */
 void api_order_text(const struct command_id *id, char *ret, size_t size);

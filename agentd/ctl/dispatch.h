@@ -26,7 +26,7 @@ struct call {
 	struct jsonw json;
 	struct request request;
 	struct peer peer;
-	const struct dispatch_method *method;	/* private */
+	const struct dispatch_method *method;
 	uint64_t ticket;		/* private: of who wants a current answer */
 	struct params params;
 	char order[96];			/* the id to ask again with, once something was ordered */

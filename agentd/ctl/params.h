@@ -24,6 +24,8 @@ struct params {
 	char resource[PARAMS_NAME_MAX], address[64];
 	uint64_t downtime_ms;
 	char backend[16];
+	char keys[96];
+	bool usage;
 	char path[1024], verified_off[1024];
 	char id[96], digest[96];
 	char guest[PARAMS_NAME_MAX], snapshot[PARAMS_NAME_MAX], from[PARAMS_NAME_MAX], from_pool[PARAMS_NAME_MAX], to[PARAMS_NAME_MAX];

@@ -187,6 +187,8 @@ void engine_host(const struct engine *e, struct host_facts *ret);
 
 /* What runs on this node: the domain of a guest, or -ENOENT. For console paths and migration progress. */
 int engine_domain(const struct engine *e, const char *guest, struct domain_info *ret);
+/* As driver_ops.visit; -EINVAL if the guest has no process on this node. */
+int engine_visit(struct engine *e, const char *guest, const struct visit *visit, struct err *ret_err);
 
 /* Whether this node can run a fence agent: 0, or a negative errno with a sentence that says what is missing. */
 int engine_fence_agent(const struct engine *e, const char *agent, struct err *ret_err);

@@ -358,6 +358,11 @@ int engine_ledger_force(struct engine *e, const char *const *names, size_t n, st
 	return rc;
 }
 
+int engine_visit(struct engine *e, const char *guest, const struct visit *visit, struct err *ret_err)
+{
+	return exec_visit(e->exec, guest, visit, ret_err);
+}
+
 int engine_domain(const struct engine *e, const char *guest, struct domain_info *ret)
 {
 	return exec_domain(e->exec, guest, ret);

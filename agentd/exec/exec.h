@@ -89,6 +89,8 @@ void exec_domain_event(struct exec *x, struct domain *d, enum domain_event event
 void exec_domain_found(struct exec *x, struct domain *d);
 void exec_domains_adopted(struct exec *x);
 
+/* As driver_ops.visit; -EINVAL if the guest has no process on this node. */
+int exec_visit(struct exec *x, const char *guest, const struct visit *visit, struct err *ret_err);
 /* The domain of a guest on this node, or -ENOENT. */
 int exec_domain(const struct exec *x, const char *guest, struct domain_info *ret);
 

@@ -61,6 +61,15 @@ enum domain_state local_state(const struct exec *x, const struct local *l)
 	return info.state;
 }
 
+int exec_visit(struct exec *x, const char *guest, const struct visit *visit, struct err *ret_err)
+{
+	const struct local *l = local_get(x, guest);
+
+	if (!l)
+		return err_set(ret_err, -EINVAL, "%s does not run on this node", guest);
+	return x->conf.driver.ops->visit(x->conf.driver.drv, l->domain, visit, ret_err);
+}
+
 int exec_domain(const struct exec *x, const char *guest, struct domain_info *ret)
 {
 	const struct local *l = local_get(x, guest);

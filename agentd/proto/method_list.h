@@ -10,7 +10,7 @@
  *
  * This file is included with METHOD defined by whoever needs a part of the rows. */
 
-METHOD(STATUS, status, "status", READ, "CLUSTER")
+METHOD(STATUS, status, "status", READ, "CLUSTER; usage: as in guest.list", MAY(BOOL, usage))
 METHOD(CHECK, check, "check", READ,
        "{node, errors, warnings, notes, findings:[{severity, about, what, why, do}]}: what is set "
        "up unwisely on this node, and in the cluster as it sees it")
@@ -139,7 +139,9 @@ METHOD(IMAGE_IMPORT, image_import, "image.import", ROOT,
 METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node that is asked",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format))
 
-METHOD(GUEST_LIST, guest_list, "guest.list", READ, "[GUEST]")
+METHOD(GUEST_LIST, guest_list, "guest.list", READ,
+       "[GUEST]; usage: asks all nodes, and gives each guest the key usage (see top in domus(8))",
+       MAY(BOOL, usage))
 METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
        "GUEST and {home, together:[guest], uuid, revision, spec, epoch, facts, volumes, reasons, "
        "failures, stop_timeout_s, "
@@ -170,8 +172,14 @@ METHOD(GUEST_MANAGE, guest_manage, "guest.manage", OPERATE,
 METHOD(GUEST_CLEAR, guest_clear, "guest.clear", OPERATE,
        "forgets its failures; a held one is tried anew", NEEDS(NAME, name))
 METHOD(GUEST_CONSOLE, guest_console, "guest.console", OPERATE,
-       "{node, here, path}: of the serial console's socket, when it is on the node that is asked",
+       "{node, here, path, vnc}: the sockets of the serial console and of the screen, when the "
+       "guest is on the node that is asked",
        NEEDS(NAME, name))
+METHOD(GUEST_SEND_KEY, guest_send_key, "guest.send-key", OPERATE,
+       "presses keys together, such as ctrl-alt-del; only on the guest's node", NEEDS(NAME, name),
+       NEEDS(TEXT, keys))
+METHOD(GUEST_SCREENSHOT, guest_screenshot, "guest.screenshot", OPERATE,
+       "{png}, in hex; only on the guest's node", NEEDS(NAME, name))
 
 METHOD(RESOURCE_DEFINE, resource_define, "resource.define", ROOT,
        "as guest.define, for a resource of Pacemaker; a text that has defined the guest before is "

@@ -82,6 +82,7 @@ class Place:
         programs = self.lab.build / "bin"
         path = os.environ.get("PATH", "/usr/bin:/bin")
         return {**os.environ, "BUILD": str(self.lab.build), "LAB_DIR": str(self.lab.folder),
+                "DOMUS_SSH": "",        # the caller's ssh may know real hosts by the names of our nodes
                 "PATH": f"{programs}:/usr/sbin:/sbin:{path}"}
 
     def exec(self, *arguments: str, check: bool = True, timeout: float = 60,

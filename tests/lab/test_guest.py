@@ -171,7 +171,7 @@ def test_console(cluster: Cluster) -> None:
     node, out = cluster.node("n2"), cluster.lab.folder / "console.out"
     with open(out, "w") as file:
         console = subprocess.Popen(node.command("domus", "guest", "console", "web1"), env=node.environment(),
-                                   stdin=subprocess.DEVNULL, stdout=file, stderr=file)
+                                   stdin=subprocess.PIPE, stdout=file, stderr=file)
     try:
         press(cluster, "/reboot")
         after = cluster.page(other_than=before.boot)

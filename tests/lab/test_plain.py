@@ -27,6 +27,7 @@ OVF = """<Envelope xmlns="http://schemas.dmtf.org/ovf/envelope/1"><VirtualSystem
 # What is asked of each verb, and the exit statuses that are no failure besides 0: findings, and guests that would be down.
 READS: dict[str, tuple[str, set[int]]] = {
     "status": ("", set()),
+    "top": ("", set()),
     "node list": ("", set()),
     "node show": ("n1", set()),
     "guest list": ("", set()),
@@ -69,6 +70,8 @@ CHANGES = {
     "volume forget", "volume delete", "snapshot create", "snapshot delete", "snapshot revert", "image import", "image export",
     "pool create", "pool delete", "fence set", "ledger import", "ledger force", "policy apply", "policy rollback",
     "guest stay", "guest manage",
+    # These need a screen and ssh, or are another name of a verb: test_reach.py tries them.
+    "guest vnc", "guest screenshot", "guest send-key", "guest top",
     # Not for people: test_ocf.py tries them through the resource agents.
     *(f"resource {verb}" for verb in "read probe end show define start stop migrate".split())}
 

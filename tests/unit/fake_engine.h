@@ -129,6 +129,12 @@ int engine_cluster_join(struct engine *e, bool arbiter, struct err *ret_err)
 	return engine_cluster_init(e, NULL, ret_err);
 }
 
+int engine_visit(struct engine *e, const char *guest, const struct visit *visit, struct err *ret_err)
+{
+	(void)e, (void)visit;
+	return err_set(ret_err, -EINVAL, "%s does not run on this node", guest);
+}
+
 int engine_domain(const struct engine *e, const char *guest, struct domain_info *ret)
 {
 	if (!e->has_domain || strcmp(guest, e->domain.name) != 0)

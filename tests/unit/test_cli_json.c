@@ -14,6 +14,8 @@ static const char outline[] =
 /* All other methods get one record, in which each order has come true. */
 static const char *const answers[][2] = {
 	{ "outline", outline },
+	{ "guest.console", "{\"here\":true,\"vnc\":\"x.vnc\"}" },
+	{ "guest.screenshot", "{\"png\":\"89504e47\"}" },
 	{ "pool.list", "[{\"name\":\"x\"}]" },
 	{ "policy.history", "[{\"index\":1}]" },
 	{ "ledger.export.part", "{\"data\":\"7b7d\"}" },

@@ -652,14 +652,14 @@ static void test_console(void **state)
 	add_guest(f->engine.model, "web1", 2);
 	add_guest(f->engine.model, "db1", 0);
 	request(f, "guest.console", "{\"name\":\"web1\"}");
-	assert_reply(f, "{\"here\":false,\"node\":\"n2\",\"path\":null}");
+	assert_reply(f, "{\"here\":false,\"node\":\"n2\",\"path\":null,\"vnc\":null}");
 	request(f, "guest.console", "{\"name\":\"db1\"}");
 	assert_refused(f, REPLY_REFUSED, "db1 is stopped");
 	f->engine.has_domain = true;
 	STRCPY(f->engine.domain.name, "web1");
 	STRCPY(f->engine.domain.serial, "/run/x");
 	request(f, "guest.console", "{\"name\":\"web1\"}");
-	assert_reply(f, "{\"here\":true,\"node\":\"n2\",\"path\":\"/run/x\"}");
+	assert_reply(f, "{\"here\":true,\"node\":\"n2\",\"path\":\"/run/x\",\"vnc\":null}");
 }
 
 /* "Resume" of a guest that is stopped is not a start. */

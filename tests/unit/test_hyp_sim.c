@@ -302,6 +302,27 @@ static void test_life(void **state)
 	run(&f->a);
 }
 
+static void on_visited(void *ctx, const struct visit_result *result)
+{
+	*(bool *)ctx = !result->err.code;
+}
+
+/* A paused guest can be measured, and takes no keys. */
+static void test_visits(void **state)
+{
+	struct fixture *f = *state;
+	bool done = false;
+	struct visit visit = { .kind = VISIT_KEYS, .done = on_visited, .ctx = &done };
+
+	run(&f->a);
+	step(&f->a, f->a.driver.ops->pause);
+	assert_int_equal(f->a.driver.ops->visit(f->a.driver.drv, f->a.domain, &visit, NULL), -EINVAL);
+	visit.kind = VISIT_USAGE;
+	assert_int_equal(f->a.driver.ops->visit(f->a.driver.drv, f->a.domain, &visit, NULL), 0);
+	assert_false(done);
+	until(f, &done);
+}
+
 /* The refusals of the contract. */
 static void test_refusals(void **state)
 {
@@ -727,6 +748,7 @@ int main(void)
 	static const struct CMUnitTest tests[] = {
 		SIM_TEST(slow_host),
 		SIM_TEST(test_life),
+		SIM_TEST(test_visits),
 		SIM_TEST(test_refusals),
 		SIM_TEST(test_create_fails),
 		SIM_TEST(test_shutdown),

@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The QEMU driver: what a guest has used, as the kernel and QEMU count it. */
+#include "qemu_int.h"
+#include "qemu_tap.h"
+
+#include <jansson.h>
+#include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
+
+/* Fields of /proc/PID/stat, as proc(5) numbers them. */
+enum { STAT_NAME = 2, STAT_USER = 14, STAT_SYSTEM = 15, STAT_START = 22, STAT_RESIDENT = 24 };
+
+static bool read_line(const char *path, char *ret, int size)
+{
+	FILE *f = fopen(path, "re");
+	bool ok = f && fgets(ret, size, f);
+
+	if (f)
+		fclose(f);
+	return ok;
+}
+
+static uint64_t stat_field(const char *line, int field)
+{
+	const char *p = strrchr(line, ')');
+
+	for (int i = STAT_NAME; p && i < field; i++)
+		p = strchr(p + 1, ' ');
+	return p ? strtoull(p, NULL, 10) : 0;
+}
+
+static void count_process(const char *stat, struct usage *u)
+{
+	uint64_t tick_us = (uint64_t)(US_PER_S / sysconf(_SC_CLK_TCK));
+	struct timespec now;
+
+	clock_gettime(CLOCK_BOOTTIME, &now);
+	u->age_us = (uint64_t)(now.tv_sec * US_PER_S + now.tv_nsec / 1000) -
+		    stat_field(stat, STAT_START) * tick_us;
+	u->resident_bytes = stat_field(stat, STAT_RESIDENT) * (uint64_t)sysconf(_SC_PAGESIZE);
+	u->counters[COUNTER_CPU_US] =
+		(stat_field(stat, STAT_USER) + stat_field(stat, STAT_SYSTEM)) * tick_us;
+}
+
+static uint64_t sum_of_disks(const json_t *blockstats, const char *key)
+{
+	uint64_t sum = 0;
+	json_t *disk;
+	size_t i;
+
+	json_array_foreach(blockstats, i, disk)
+		sum += (uint64_t)json_integer_value(
+			json_object_get(json_object_get(disk, "stats"), key));
+	return sum;
+}
+
+static uint64_t sum_of_taps(const struct id *uuid, const char *file)
+{
+	char name[QEMU_TAP_NAME_MAX], path[96], line[32];
+	uint64_t sum = 0;
+
+	for (size_t i = 0; i < SPEC_NICS_MAX; i++) {
+		qemu_tap_name(uuid, i, name);
+		snprintf(path, sizeof(path), "/sys/class/net/%s/statistics/%s", name, file);
+		if (read_line(path, line, sizeof(line)))
+			sum += strtoull(line, NULL, 10);
+	}
+	return sum;
+}
+
+int qemu_usage_read(const struct domain *d, const json_t *blockstats, struct usage *ret,
+		    struct err *ret_err)
+{
+	char path[32], stat[1024];
+
+	snprintf(path, sizeof(path), "/proc/%d/stat", d->info.pid);
+	if (!read_line(path, stat, sizeof(stat)))
+		return err_set(ret_err, -ECHILD, "the process of %s is gone", d->info.name);
+	ret->pid = (uint32_t)d->info.pid;
+	count_process(stat, ret);
+	ret->counters[COUNTER_READ_BYTES] = sum_of_disks(blockstats, "rd_bytes");
+	ret->counters[COUNTER_WRITTEN_BYTES] = sum_of_disks(blockstats, "wr_bytes");
+	ret->counters[COUNTER_READS] = sum_of_disks(blockstats, "rd_operations");
+	ret->counters[COUNTER_WRITES] = sum_of_disks(blockstats, "wr_operations");
+	/* The guest receives what the host transmits into a tap. */
+	ret->counters[COUNTER_RECEIVED_BYTES] = sum_of_taps(&d->info.uuid, "tx_bytes");
+	ret->counters[COUNTER_SENT_BYTES] = sum_of_taps(&d->info.uuid, "rx_bytes");
+	return 0;
+}
