@@ -27,6 +27,7 @@ static const char *const domain_event_names[DOMAIN_EVENT_MAX] = {
 	[DOMAIN_EV_READY] = "ready",       [DOMAIN_EV_GONE] = "gone",
 	[DOMAIN_EV_RECEIVES] = "receives", [DOMAIN_EV_FILLS] = "fills",
 	[DOMAIN_EV_LINGERS] = "lingers",   [DOMAIN_EV_OBJECTS] = "objects",
+	[DOMAIN_EV_EJECTED] = "ejected",
 };
 TABLE_DEFINE(domain_event, enum domain_event, DOMAIN_EVENT_MAX);
 
@@ -43,6 +44,8 @@ static const char *const step_names[STEP_MAX] = {
 	[STEP_RESUME_SOURCE] = "resume after sending",
 	[STEP_RESIZE] = "resize a disk",
 	[STEP_SNAPSHOT] = "snapshot",
+	[STEP_RESET] = "reset",
+	[STEP_CHANGE] = "change",
 };
 TABLE_DEFINE(step, enum step, STEP_MAX);
 
@@ -57,6 +60,8 @@ static const unsigned int step_states[STEP_MAX] = {
 	[STEP_CANCEL_SEND] = IN(SENDING),
 	[STEP_ACTIVATE] = IN(LOADED),
 	[STEP_RESUME_SOURCE] = IN(SENT),
+	[STEP_RESET] = IN(RUNNING),
+	[STEP_CHANGE] = IN(RUNNING) | IN(PAUSED) | IN(IO_ERROR),
 	[STEP_RESIZE] = IN(CREATED) | IN(RUNNING) | IN(PAUSED) | IN(IO_ERROR),
 	[STEP_SNAPSHOT] = IN(CREATED) | IN(RUNNING) | IN(PAUSED) | IN(IO_ERROR),
 };

@@ -53,6 +53,7 @@ enum domain_event {
 	/* the process has ended (state ENDING), but what it wrote to a server may still be on its way there: @why says what is waited for */
 	DOMAIN_EV_LINGERS,
 	DOMAIN_EV_OBJECTS,	/* a target says why it cannot take the guest; FAILED or GONE follows */
+	DOMAIN_EV_EJECTED,	/* see strayed in domain_info */
 	DOMAIN_EV_GONE,		/* the process is no more, and neither is anything that it wrote on its way; @domain is invalid when the call returns */
 	DOMAIN_EVENT_MAX,
 	DOMAIN_EVENT_INVALID = -1
@@ -88,8 +89,9 @@ struct domain_info {
 	 * person has looked
 	 */
 	bool may_heal;
-	/* Of each disk by its place: 0, or what its image has nearly filled: the bytes of its device, or 1 where it is none. Until grown */
-	uint64_t fills[SPEC_DISKS_MAX];
+	/* Of each drive by its slot: 0, or what its image has nearly filled: the bytes of its device, or 1 where it is none. Until grown */
+	uint64_t fills[SPEC_DRIVES_MAX];
+	bool strayed;			/* the guest may have ejected a device that it should have: see driver_ops.change */
 	bool rebooted;			/* of a POWERED_OFF one: it wanted to boot anew. Not known after an agent's restart */
 };
 
@@ -110,7 +112,9 @@ typedef void driver_done_fn(void *ctx, const struct err *err);
 struct domain_args {
 	const struct guest_spec *spec;		/* copied as needed */
 	uint64_t epoch;
-	const char *const *disk_paths;		/* one for each of spec->disks, from storage */
+	uint32_t layout;			/* 0, 1: the machine of the first release; 2: with ports, balloon and all keys of level 6 */
+	const char *cpu;			/* the model for a @spec that names none; NULL: Nehalem */
+	const char *const *disk_paths;		/* one for each spec_volume, from storage */
 	const char *const *disk_formats;	/* "raw" or "qcow2", likewise; NULL: all are raw */
 	const bool *disk_shared;		/* other guests have it open too, likewise; NULL: none is */
 	const struct hosts *listen_hosts;	/* incoming only: the node's addresses for the stream */
@@ -121,9 +125,9 @@ typedef void driver_progress_fn(void *ctx, unsigned per_cent);
 /* A snapshot of several disks, of one moment: in their images, or as copies of all that they hold. */
 struct snapshot_params {
 	char name[SPEC_NAME_MAX];
-	uint64_t disks;				/* a bit for each that is an image, by its place in the specification */
+	uint64_t disks;				/* a bit for each that is an image, by its slot */
 	bool take;				/* else it is forgotten */
-	/* for each of SPEC_DISKS_MAX the file or device that it is copied to, which is as large as the disk; or NULL. The caller's */
+	/* for each of SPEC_DRIVES_MAX the file or device that it is copied to, which is as large as the disk; or NULL. The caller's */
 	const char *const *copies;
 	driver_progress_fn *progress;		/* of the copies, with the ctx of @done */
 };
@@ -171,7 +175,19 @@ struct driver_ops {
 	/* Source, SENT: runs it again. Only after a committed cancel. From SENDING it is cancel_send. */
 	int (*resume_source)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
 
-	/* The disk, by its place in the specification, is larger now: the guest sees it. */
+	/* Presses the reset button. */
+	int (*reset)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
+	/*
+	 * Makes a machine of layout 2 that is as @from says, as @to says, or anything between, into that of @to; they differ as spec_live allows. After a
+	 * failure it is somewhere between, and the call with both swapped takes it back. On success no volume is open that only @from has.
+	 * With equal specifications @to needs no paths: ejected devices are plugged in again.
+	 */
+	int (*change)(void *drv, struct domain *d, const struct guest_spec *from, const struct domain_args *to, driver_done_fn *done, void *ctx,
+		      struct err *ret_err);
+	/* Appends what guests can have on this node, as words with spaces between (offers.h). False: that is not known yet. May be NULL. */
+	bool (*offers)(void *drv, struct buf *out);
+
+	/* The disk, by its slot, is larger now: the guest sees it. */
 	int (*resize)(void *drv, struct domain *d, unsigned disk, uint64_t bytes, driver_done_fn *done, void *ctx, struct err *ret_err);
 	/*
 	 * One of that name is replaced; one that is to be forgotten may be gone already. While disks are copied, which takes as long as it

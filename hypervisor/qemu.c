@@ -9,6 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#define TPM_END_US (5 * US_PER_MS) /* between two looks at a killed swtpm */
+
 struct domain *qemu_domain_new(struct qemu *q, const struct qemu_record *record)
 {
 	struct domain *d = mem_new(struct domain);
@@ -45,6 +47,7 @@ void qemu_domain_free(struct domain *d)
 	qemu_create_release(d);
 	qemu_taps_close(&d->taps);
 	qemu_send_forget(d);
+	qemu_change_forget(d);
 	stream_in_close(d->listening);
 	env_cancel(&d->q->env, &d->timer);
 	env_cancel(&d->q->env, &d->look);
@@ -126,7 +129,7 @@ int qemu_step_begin(struct domain *d, enum step step, driver_done_fn *done, void
 }
 
 /* A creation hears its failure before GONE, all others after it, as the contract says. */
-void qemu_gone(struct domain *d, const char *why)
+static void tell_gone(struct domain *d, const char *why)
 {
 	struct qemu *q = d->q;
 	struct qemu_waiter waiter, copying = d->copies.waiter;
@@ -156,6 +159,26 @@ void qemu_gone(struct domain *d, const char *why)
 		kills.v[i].done(kills.v[i].ctx, &none);
 	vec_free(&kills);
 	qemu_adopt_check(q);
+}
+
+static void await_tpm(void *ctx)
+{
+	struct domain *d = ctx;
+
+	if (qemu_tpm_end(d)) {
+		tell_gone(d, d->end);
+		return;
+	}
+	d->ended = true;
+	d->info.state = DOMAIN_ENDING;
+	env_timer(&d->q->env, &d->timer, TPM_END_US, await_tpm, d);
+}
+
+void qemu_gone(struct domain *d, const char *why)
+{
+	if (why != d->end)
+		STRCPY(d->end, why);
+	await_tpm(d);
 }
 
 static void gone_without_process(void *ctx)
@@ -200,6 +223,7 @@ static const struct simple_step {
 	[STEP_CONT] = { "cont", DOMAIN_RUNNING, "runs" },
 	[STEP_PAUSE] = { "stop", DOMAIN_PAUSED, "paused", true },
 	[STEP_SHUTDOWN] = { "system_powerdown", DOMAIN_STATE_INVALID, "", true },
+	[STEP_RESET] = { "system_reset", DOMAIN_STATE_INVALID, "" },
 	[STEP_ACTIVATE] = { "cont", DOMAIN_RUNNING, "runs here now" },
 	[STEP_RESUME_SOURCE] = { "cont", DOMAIN_RUNNING, "runs here again" },
 };
@@ -259,6 +283,7 @@ static int simple(struct domain *d, enum step step, driver_done_fn *done, void *
 QEMU_STEP(qemu_cont, STEP_CONT)
 QEMU_STEP(qemu_pause, STEP_PAUSE)
 QEMU_STEP(qemu_shutdown, STEP_SHUTDOWN)
+QEMU_STEP(qemu_reset, STEP_RESET)
 QEMU_STEP(qemu_activate, STEP_ACTIVATE)
 
 /* QEMU would run the vCPUs on behind the instruction by which the guest powered off. */
@@ -336,6 +361,9 @@ static void qemu_free(void *drv)
 		qemu_domain_free(map_first(q->domains));
 	map_free(q->domains);
 	qemu_taps_forget(q);
+	if (q->cpu_probe)
+		q->children.ops->cancel(q->children.ctx, q->cpu_probe);
+	free(q->cpus);
 	free(q->binary);
 	free(q->machine);
 	free(q->run_dir);
@@ -357,6 +385,9 @@ static const struct driver_ops qemu_ops = {
 	.cancel_send = qemu_cancel_send,
 	.activate = qemu_activate,
 	.resume_source = qemu_resume_source,
+	.reset = qemu_reset,
+	.change = qemu_change,
+	.offers = qemu_offers,
 	.resize = qemu_resize,
 	.snapshot = qemu_snapshot,
 	.snapshot_stop = qemu_snapshot_stop,

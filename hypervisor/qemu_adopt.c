@@ -237,7 +237,8 @@ static int adopt_record(struct qemu *q, const struct id *uuid, struct err *ret_e
 	if (r < 0)
 		return drop_unreadable(q, uuid, r, ret_err);
 	d = qemu_domain_new(q, &record);
-	return record.pid == 0 ? clear_half_made(d, ret_err) : adopt_process(d, ret_err);
+	d->info.strayed = record.pluggable;
+	return record.pid == 0 || record.untuned ? clear_half_made(d, ret_err) : adopt_process(d, ret_err);
 }
 
 typedef VEC(struct id) uuids;

@@ -6,8 +6,10 @@
  * their PCI addresses), and -nodefaults keeps QEMU from adding any. */
 #include "qemu_argv.h"
 
-#include "base/net_disk.h"
+#include "qemu_parts.h"
+#include "spec_place.h"
 
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,8 +18,9 @@
 #define DEFAULT_CPU  "Nehalem"
 #define DEFAULT_BITS 40
 
-#define NBD_WAIT_S 60 /* QEMU tries after 1, 3, 7, 15, 31 and 47 s */
-#define INITIATOR  "iqn.2008-11.org.linux-kvm" /* as QEMU calls itself, and its tools */
+#define PC_MACHINE "pc-i440fx-7.2"
+#define FIRST_PORT 0x1c /* behind all addresses that layout 1 gives away; eight ports share one */
+#define VARS_BYTES "540672" /* on a larger flash chip the firmware keeps nothing, and does not say so */
 
 static void add(struct qemu_argv *argv, const char *arg)
 {
@@ -37,14 +40,27 @@ static void add2(struct qemu_argv *argv, const char *option, const char *value)
 	add(argv, value);
 }
 
-/* In a list of key=value QEMU reads a doubled comma as one. */
-static void put_value(struct buf *b, const char *value)
+__attribute__((format(printf, 3, 4))) static void addf(struct qemu_argv *argv, const char *option, const char *fmt, ...)
 {
-	for (; *value; value++) {
-		if (*value == ',')
-			buf_char(b, ',');
-		buf_char(b, *value);
-	}
+	char value[512];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(value, sizeof(value), fmt, ap);
+	va_end(ap);
+	add2(argv, option, value);
+}
+
+/* The list is emptied. */
+static void add_parts(struct qemu_argv *argv, qemu_parts *parts)
+{
+	static const char *const options[] = { [QEMU_OBJECT] = "-object", [QEMU_BLOCKDEV] = "-blockdev", [QEMU_DEVICE] = "-device" };
+	struct qemu_part *part;
+
+	vec_each(part, parts)
+		if (part->options.len)
+			add_buf(argv, options[part->kind], &part->options);
+	qemu_parts_free(parts);
 }
 
 static void put_path(struct buf *b, const struct qemu_argv_args *a, const char *dir,
@@ -52,7 +68,7 @@ static void put_path(struct buf *b, const struct qemu_argv_args *a, const char *
 {
 	_cleanup_(mem_freep) char *path = qemu_path(dir, &a->spec->uuid, suffix);
 
-	put_value(b, path);
+	qemu_put_value(b, path);
 }
 
 char *qemu_path(const char *dir, const struct id *uuid, const char *suffix)
@@ -81,6 +97,16 @@ static void put_identity(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	buf_str(&b, ",debug-threads=on");
 	add_buf(argv, "-name", &b);
 	add2(argv, "-uuid", id_text(&a->spec->uuid, uuid));
+	/* cloud-init prefers this to its seed, so a clone is another instance with the same seed. */
+	if (a->spec->cloud_init)
+		addf(argv, "-smbios", "type=1,serial=ds=nocloud;i=%s;h=%s", uuid, a->spec->hostname[0] ? a->spec->hostname : a->spec->name);
+}
+
+static const char *machine_of(const struct qemu_argv_args *a)
+{
+	if (strchr(a->spec->machine, '-'))
+		return a->spec->machine;
+	return spec_is_pc(a->spec) ? PC_MACHINE : a->machine;
 }
 
 /* Without tb-size a TCG guest may take a GiB more for translated code. */
@@ -119,7 +145,7 @@ static void put_no_sleep(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	};
 
 	for (size_t i = 0; i < sizeof(rows) / sizeof(*rows); i++)
-		if (strncmp(a->machine, rows[i].machine, strlen(rows[i].machine)) == 0) {
+		if (strncmp(machine_of(a), rows[i].machine, strlen(rows[i].machine)) == 0) {
 			add2(argv, "-global", rows[i].option);
 			return;
 		}
@@ -140,11 +166,16 @@ static unsigned address_bits(uint64_t memory_mib)
 	return bits;
 }
 
-/* The model "host" has the host's bits. */
-static void put_cpu(const struct guest_spec *spec, struct qemu_argv *argv)
+const char *qemu_cpu(const struct qemu_argv_args *a)
 {
-	const char *model = spec->cpu ? spec->cpu : DEFAULT_CPU;
-	unsigned bits = address_bits(spec->memory_mib);
+	return a->spec->cpu ?: a->cpu ?: DEFAULT_CPU;
+}
+
+/* The model "host" has the host's bits. */
+static void put_cpu(const struct qemu_argv_args *a, struct qemu_argv *argv)
+{
+	const char *model = qemu_cpu(a);
+	unsigned bits = address_bits(spec_memory_max(a->spec));
 	struct buf b = { 0 };
 
 	buf_str(&b, model);
@@ -158,17 +189,19 @@ static void put_machine(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	const struct guest_spec *spec = a->spec;
 	struct buf b = { 0 };
 
-	buf_str(&b, a->machine);
+	buf_str(&b, machine_of(a));
 	buf_str(&b, ",usb=off,vmport=off,dump-guest-core=off");
 	add_buf(argv, "-machine", &b);
 	put_no_sleep(a, argv);
 	add2(argv, "-accel", accel_option(a->accel));
-	put_cpu(spec, argv);
+	put_cpu(a, argv);
 	buf_u64(&b, spec->vcpus);
+	if (a->layout >= 2)
+		buf_printf(&b, ",maxcpus=%u,sockets=1,threads=1", spec_vcpus_max(spec));
 	add_buf(argv, "-smp", &b);
 	add(argv, "-m");
-	vec_push(&argv->args, memory_option(spec->memory_mib, a->accel));
-	add2(argv, "-rtc", "base=utc");
+	vec_push(&argv->args, memory_option(spec_memory_max(spec), a->accel));
+	add2(argv, "-rtc", spec->clock == SPEC_LOCAL_TIME ? "base=localtime" : "base=utc");
 }
 
 /*
@@ -227,106 +260,95 @@ static void put_display(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	add2(argv, "-device", "VGA,id=video0");
 }
 
-/*
- * A disk that QEMU reaches by itself. A server that restarts is waited for: an NBD one so many seconds, then the guest stands with an error; an
- * iSCSI one for as long as it takes. To iSCSI servers each guest is an initiator of its own, the same on all nodes: libiscsi draws a number for
- * each session, so that both ends of a migration have theirs.
- */
-static void put_net(const struct qemu_argv_args *a, const struct net_disk *d, const char *secret, struct buf *b)
+static bool is_on_pci(const struct spec_disk *disk)
 {
-	char uuid[ID_TEXT_SIZE];
-
-	buf_char(b, ',');
-	net_disk_options(d, secret, b);
-	if (d->kind == NET_NBD)
-		buf_printf(b, ",file.reconnect-delay=%d", NBD_WAIT_S);
-	else
-		buf_printf(b, ",file.initiator-name=" INITIATOR ":%s", id_text(&a->spec->uuid, uuid));
+	return disk->bus == SPEC_VIRTIO || disk->bus == SPEC_SCSI;
 }
 
-/* What QEMU reads itself, so that no command line shows it. */
-static void put_secret(const struct net_disk *d, const char *id, struct qemu_argv *argv)
+static void put_disks(const struct qemu_argv_args *a, struct qemu_argv *argv, bool on_pci)
 {
+	const struct spec_disk *disk;
+	qemu_parts parts = { 0 };
+
+	vec_each(disk, &a->spec->disks)
+		if (is_on_pci(disk) == on_pci) {
+			qemu_volume_parts(a, disk, &parts);
+			qemu_disk_parts(a, disk, false, &parts);
+		}
+	add_parts(argv, &parts);
+}
+
+static void put_cdroms(const struct qemu_argv_args *a, struct qemu_argv *argv)
+{
+	const struct spec_disk *drive;
+	qemu_parts parts = { 0 };
+
+	vec_each(drive, &a->spec->cdroms) {
+		if (drive->volume[0])
+			qemu_volume_parts(a, drive, &parts);
+		qemu_cdrom_parts(a, drive, &parts);
+	}
+	add_parts(argv, &parts);
+}
+
+static void put_nics(const struct qemu_argv_args *a, struct qemu_argv *argv)
+{
+	for (size_t i = 0; i < a->spec->nics.n; i++) {
+		qemu_parts parts = { 0 };
+
+		addf(argv, "-netdev", "tap,id=net%u,fd=%zu,vhost=off", a->spec->nics.v[i].at.slot, (size_t)a->first_fd + i);
+		qemu_nic_parts(a, &a->spec->nics.v[i], false, &parts);
+		add_parts(argv, &parts);
+	}
+}
+
+/* The i440FX needs none: its main bus takes devices while it runs. */
+static void put_root_ports(const struct guest_spec *spec, struct qemu_argv *argv)
+{
+	for (uint32_t i = 0; !spec_is_pc(spec) && i < spec_ports(spec); i++)
+		addf(argv, "-device", "pcie-root-port,id=pcie-port%u,chassis=%u,addr=0x%x.%u%s", i + 1, i + 1, FIRST_PORT + i / 8, i % 8,
+		     i % 8 ? "" : ",multifunction=on");
+}
+
+static void put_uefi(const struct qemu_argv_args *a, struct qemu_argv *argv)
+{
+	qemu_parts parts = { 0 };
+
+	addf(argv, "-blockdev", "driver=file,node-name=uefi-code,read-only=on,filename=" QEMU_OVMF "OVMF_CODE_4M%s.fd",
+	     a->spec->secure_boot ? ".secboot" : "");
+	qemu_volume_parts(a, &a->spec->uefi_vars, &parts);
+	add_parts(argv, &parts);
+	addf(argv, "-blockdev", "driver=raw,node-name=uefi-vars,file=disk%d,size=" VARS_BYTES, SPEC_SLOT_VARS);
+	add2(argv, "-machine", "pflash0=uefi-code,pflash1=uefi-vars");
+	if (a->spec->secure_boot) {
+		add2(argv, "-machine", "smm=on");
+		add2(argv, "-global", "driver=cfi.pflash01,property=secure,value=on");
+	}
+}
+
+static void put_tpm(const struct qemu_argv_args *a, struct qemu_argv *argv)
+{
+	qemu_parts parts = { 0 };
 	struct buf b = { 0 };
 
-	if (net_disk_object(d, id, &b))
-		add_buf(argv, "-object", &b);
+	qemu_volume_parts(a, &a->spec->tpm_state, &parts);
+	add_parts(argv, &parts);
+	buf_str(&b, "socket,id=swtpm,path=");
+	put_path(&b, a, a->dir, QEMU_TPM_SOCKET);
+	add_buf(argv, "-chardev", &b);
+	add2(argv, "-tpmdev", "emulator,id=tpm0,chardev=swtpm");
+	add2(argv, "-device", "tpm-tis,tpmdev=tpm0");
 }
 
-static void put_file(const struct qemu_argv_args *a, struct buf *b, size_t i)
+static void put_serials(const struct qemu_argv_args *a, struct qemu_argv *argv)
 {
-	buf_str(b, a->disk_is_device[i] ? ",file.driver=host_device" : ",file.driver=file");
-	if (a->disk_is_device[i] && a->disk_formats && strcmp(a->disk_formats[i], "raw") != 0) {
-		buf_str(b, ",file.node-name=disk");
-		buf_u64(b, i);
-		buf_str(b, QEMU_DISK_FILE);
+	for (uint32_t i = 1; i < a->spec->serials; i++) {
+		char id[32];
+
+		snprintf(id, sizeof(id), QEMU_SERIAL_SOCKET "%u", i);
+		put_socket(a, argv, id, a->console_dir, id);
+		addf(argv, "-serial", "chardev:%s", id);
 	}
-	buf_str(b, ",file.locking=on,file.aio=threads,file.filename=");
-	put_value(b, a->disk_paths[i]);
-}
-
-/*
- * A disk that fails stops the guest rather than giving it errors that it would take for the end of
- * the file system. cache.direct keeps the host's cache from holding what the target of a migration
- * must read. The image lock keeps a second QEMU away, but not from a disk that guests share.
- */
-static void put_disk(const struct qemu_argv_args *a, struct qemu_argv *argv, size_t i)
-{
-	const struct spec_disk *disk = &a->spec->disks.v[i];
-	const char *bits = disk->readonly ? ",read-only=on" : ",discard=unmap";
-	struct net_disk net;
-	struct buf b = { 0 };
-	char secret[32];
-
-	snprintf(secret, sizeof(secret), "disk%zu-secret", i);
-	buf_str(&b, "driver=");
-	buf_str(&b, a->disk_formats ? a->disk_formats[i] : "raw");
-	buf_str(&b, ",node-name=disk");
-	buf_u64(&b, i);
-	buf_str(&b, a->cache_writeback ? ",cache.direct=off" : ",cache.direct=on");
-	buf_str(&b, bits);
-	if (net_disk_in(a->disk_paths[i], &net)) {
-		put_secret(&net, secret, argv);
-		put_net(a, &net, secret, &b);
-	} else {
-		put_file(a, &b, i);
-	}
-	add_buf(argv, "-blockdev", &b);
-
-	buf_str(&b, "virtio-blk-pci,id=vdisk");
-	buf_u64(&b, i);
-	buf_str(&b, ",drive=disk");
-	buf_u64(&b, i);
-	buf_str(&b, ",werror=stop,rerror=stop");
-	if (!a->spec->kernel) {
-		buf_str(&b, ",bootindex=");
-		buf_u64(&b, i + 1);
-	}
-	if (a->disk_shared && a->disk_shared[i])
-		buf_str(&b, ",share-rw=on");
-	add_buf(argv, "-device", &b);
-}
-
-/* An empty romfile: nobody boots from the network here, and loading it costs start-up time. */
-static void put_nic(const struct qemu_argv_args *a, struct qemu_argv *argv, size_t i)
-{
-	struct buf b = { 0 };
-
-	buf_str(&b, "tap,id=net");
-	buf_u64(&b, i);
-	buf_str(&b, ",fd=");
-	buf_u64(&b, (uint64_t)a->first_fd + i);
-	buf_str(&b, ",vhost=off");
-	add_buf(argv, "-netdev", &b);
-
-	buf_str(&b, "virtio-net-pci,id=nic");
-	buf_u64(&b, i);
-	buf_str(&b, ",netdev=net");
-	buf_u64(&b, i);
-	buf_str(&b, ",mac=");
-	buf_str(&b, a->spec->nics.v[i].mac);
-	buf_str(&b, ",romfile=");
-	add_buf(argv, "-device", &b);
 }
 
 /* The last of all devices, so that a guest that gets one finds its disks and NICs where they were. */
@@ -340,17 +362,49 @@ static void put_port(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	     "virtserialport,id=" QEMU_PORT_DEVICE ",bus=vserial0.0,nr=1,chardev=" QEMU_PORT_CHARDEV ",name=org.qemu.guest_agent.0");
 }
 
+static void put_layout1(const struct qemu_argv_args *a, struct qemu_argv *argv)
+{
+	put_display(a, argv);
+	put_disks(a, argv, true);
+	put_nics(a, argv);
+	put_port(a, argv);
+}
+
+/* First the devices that name their addresses. The others fill the gaps, which no hot-plug changes. */
+static void put_layout2(const struct qemu_argv_args *a, struct qemu_argv *argv)
+{
+	const struct guest_spec *spec = a->spec;
+
+	put_root_ports(spec, argv);
+	put_disks(a, argv, true);
+	put_nics(a, argv);
+	put_display(a, argv);
+	put_port(a, argv);
+	if (!spec->no_balloon)
+		add2(argv, "-device", "virtio-balloon-pci,id=balloon0");
+	if (spec_disks_on(spec, SPEC_SATA))
+		add2(argv, "-device", "ich9-ahci,id=sata");
+	put_disks(a, argv, false);
+	put_cdroms(a, argv);
+	if (spec->tablet) {
+		add2(argv, "-device", "piix3-usb-uhci,id=usb"); /* older systems have no driver for xHCI */
+		add2(argv, "-device", "usb-tablet,id=tablet0");
+	}
+	put_serials(a, argv);
+	if (spec->firmware == SPEC_UEFI)
+		put_uefi(a, argv);
+	if (spec->tpm)
+		put_tpm(a, argv);
+	if (spec->boot.n)
+		add2(argv, "-boot", "strict=on");
+}
+
 static void put_devices(const struct qemu_argv_args *a, struct qemu_argv *argv)
 {
 	add2(argv, "-device", "pvpanic");
 	add2(argv, "-object", "rng-random,id=rng0,filename=/dev/urandom");
 	add2(argv, "-device", "virtio-rng-pci,id=vrng0,rng=rng0");
-	put_display(a, argv);
-	for (size_t i = 0; i < a->spec->disks.n; i++)
-		put_disk(a, argv, i);
-	for (size_t i = 0; i < a->spec->nics.n; i++)
-		put_nic(a, argv, i);
-	put_port(a, argv);
+	(a->layout < 2 ? put_layout1 : put_layout2)(a, argv);
 }
 
 static void put_kernel(const struct guest_spec *spec, struct qemu_argv *argv)

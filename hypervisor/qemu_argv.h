@@ -9,11 +9,13 @@
 struct qemu_argv_args {
 	const struct guest_spec *spec; /* complete: with uuid and MACs */
 	uint64_t epoch;
+	uint32_t layout;               /* see domain_args */
+	const char *cpu;               /* likewise */
 	const char *binary, *machine;
 	enum accel accel;              /* ACCEL_KVM or ACCEL_TCG */
 	const char *dir;               /* for the monitors' sockets and the pidfile */
 	const char *console_dir;       /* for those of console and screen */
-	const char *const *disk_paths; /* one for each disk */
+	const char *const *disk_paths; /* one for each spec_volume; NULL: not known */
 	const char *const *disk_formats; /* likewise; NULL: all raw */
 	const bool *disk_is_device;    /* a block device, not a file */
 	const bool *disk_shared;       /* other guests write to it too; NULL: to none */
@@ -33,6 +35,12 @@ void qemu_argv_build(const struct qemu_argv_args *a, struct qemu_argv *ret_argv)
 void qemu_argv_set_accel(struct qemu_argv *argv, enum accel accel);
 void qemu_argv_free(struct qemu_argv *argv);
 
+/* The model and its flags. */
+const char *qemu_cpu(const struct qemu_argv_args *a);
+
+#define QEMU_OVMF  "/usr/share/OVMF/"
+#define QEMU_SWTPM "/usr/bin/swtpm"
+
 /* What a guest's files are called: DIR/UUID.SUFFIX, with DIR by kind. On the heap. */
 char *qemu_path(const char *dir, const struct id *uuid, const char *suffix);
 #define QEMU_AGENT_SOCKET  "agent.qmp" /* the agent's monitor */
@@ -40,6 +48,8 @@ char *qemu_path(const char *dir, const struct id *uuid, const char *suffix);
 #define QEMU_SERIAL_SOCKET "serial"
 #define QEMU_VNC_SOCKET    "vnc"
 #define QEMU_PORT_SOCKET   "port" /* the host's end of the guest's port */
+#define QEMU_TPM_SOCKET    "tpm"
+#define QEMU_TPM_PIDFILE   "tpm.pid"
 #define QEMU_PIDFILE       "pid"
 #define QEMU_RECORD        "json"
 

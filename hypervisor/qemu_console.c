@@ -14,7 +14,9 @@
 
 #define NO_GROUP ((gid_t)-1)
 
-static const char *const suffixes[] = { QEMU_SERIAL_SOCKET, QEMU_VNC_SOCKET };
+static const char *const suffixes[] = { QEMU_SERIAL_SOCKET, QEMU_SERIAL_SOCKET "1",
+					QEMU_SERIAL_SOCKET "2", QEMU_SERIAL_SOCKET "3",
+					QEMU_VNC_SOCKET };
 
 static gid_t group_id(const char *name)
 {

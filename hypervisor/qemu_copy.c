@@ -62,7 +62,7 @@ void qemu_copies_open(struct domain *d, const struct snapshot_params *params)
 {
 	env_cancel(&d->q->env, &d->copies.timer);
 	d->copies = (struct qemu_copies){ .progress = params->progress };
-	for (unsigned i = 0; params->copies && i < SPEC_DISKS_MAX; i++)
+	for (unsigned i = 0; params->copies && i < SPEC_DRIVES_MAX; i++)
 		if (params->copies[i]) {
 			d->copies.disks |= UINT64_C(1) << i;
 			open_target(d, i, params->copies[i]);
@@ -83,7 +83,7 @@ static bool is_copy(const json_t *thing, const char *key)
 
 static unsigned disk_of(const json_t *job)
 {
-	return (unsigned)strtoul(qmp_str(job, "id") + strlen(COPY), NULL, 10) % SPEC_DISKS_MAX;
+	return (unsigned)strtoul(qmp_str(job, "id") + strlen(COPY), NULL, 10) % SPEC_DRIVES_MAX;
 }
 
 static bool has_ended(const json_t *job)
@@ -197,7 +197,7 @@ void qemu_copies_ended(struct domain *d)
 {
 	if (!d->copies.result.code || d->info.state != DOMAIN_IO_ERROR)
 		return;
-	for (unsigned i = 0; i < SPEC_DISKS_MAX; i++)
+	for (unsigned i = 0; i < SPEC_DRIVES_MAX; i++)
 		if (d->copies.disks >> i & 1 && !d->info.fills[i])
 			d->info.fills[i] = 1;
 	d->info.may_heal = true;

@@ -21,6 +21,7 @@ void qemu_create_release(struct domain *d)
 	if (d->child)
 		d->q->children.ops->cancel(d->q->children.ctx, TAKE_PTR(d->child));
 	qemu_argv_free(&d->argv);
+	qemu_argv_free(&d->before);
 	vec_free(&d->nics);
 	d->waits = false;
 }
@@ -150,6 +151,24 @@ static void kill_unattached(struct domain *d)
 		kill(pid, SIGKILL);
 }
 
+static void tuned(struct domain *d, const struct err *result)
+{
+	struct err err = *result;
+
+	if (!err.code && d->record.untuned) {
+		d->record.untuned = false;
+		qemu_save_record(d, &err);
+	}
+	if (!err.code && !d->qmp)
+		err_set(&err, -ENOTCONN, "its QEMU does not listen");
+	if (err.code)
+		qemu_create_fail(d, &err);
+	else if (d->step == STEP_PREPARE_IN)
+		qemu_listen(d);
+	else
+		qmp_conn_call(d->qmp, "query-status", NULL, created, d);
+}
+
 static void spawned(void *ctx, const struct child_end *end)
 {
 	struct domain *d = ctx;
@@ -167,10 +186,8 @@ static void spawned(void *ctx, const struct child_end *end)
 		qemu_create_fail(d, &err);
 	} else if (killed) {
 		qemu_kill_process(d);
-	} else if (d->step == STEP_PREPARE_IN) {
-		qemu_listen(d);
 	} else {
-		qmp_conn_call(d->qmp, "query-status", NULL, created, d);
+		qemu_change_run(d, tuned);
 	}
 }
 
@@ -187,6 +204,25 @@ static int launch(struct domain *d, struct err *ret_err)
 	return d->q->children.ops->spawn(d->q->children.ctx, &spec, spawned, d, &d->child, ret_err);
 }
 
+static void prepared(void *ctx, const struct child_end *end)
+{
+	struct domain *d = ctx;
+	struct err err;
+
+	d->child = NULL;
+	if (end->status != 0)
+		spawn_error(d, end, &err);
+	if (end->status != 0 || launch(d, &err) < 0)
+		qemu_create_fail(d, &err);
+}
+
+static int prepare(struct domain *d, struct err *ret_err)
+{
+	const struct child_spec spec = { .argv = (const char *const *)d->before.args.v, .deadline_us = SPAWN_TIMEOUT_US };
+
+	return d->q->children.ops->spawn(d->q->children.ctx, &spec, prepared, d, &d->child, ret_err);
+}
+
 static bool must_wait(const struct domain *d)
 {
 	return d->q->accel == ACCEL_AUTO || qemu_taps_are_leaving(d->q, &d->info.uuid);
@@ -200,7 +236,7 @@ static int launch_or_wait(struct domain *d, struct err *ret_err)
 	if (d->waits)
 		return 0;
 	r = qemu_taps_open(d, ret_err);
-	return r < 0 ? r : launch(d, ret_err);
+	return r < 0 ? r : (d->before.args.n ? prepare : launch)(d, ret_err);
 }
 
 static struct domain *first_that_may(struct qemu *q)
@@ -231,30 +267,39 @@ static bool is_device(const char *path)
 	return stat(path, &st) == 0 && S_ISBLK(st.st_mode);
 }
 
-static void build_argv(struct domain *d, const struct domain_args *args, bool incoming)
+struct qemu_argv_args qemu_args_of(const struct qemu *q, const struct domain_args *args, bool devices[static SPEC_DRIVES_MAX])
 {
-	bool devices[SPEC_DISKS_MAX] = { false };
-	struct qemu_argv_args a = {
+	for (size_t i = 0; args->disk_paths && spec_volume(args->spec, i); i++)
+		devices[i] = is_device(args->disk_paths[i]);
+	return (struct qemu_argv_args){
 		.spec = args->spec,
 		.epoch = args->epoch,
-		.binary = d->q->binary,
-		.machine = d->q->machine,
+		.layout = args->layout,
+		.cpu = args->cpu,
+		.binary = q->binary,
+		.machine = q->machine,
 		.accel = ACCEL_TCG,
-		.dir = d->q->dir,
-		.console_dir = d->q->console_dir,
+		.dir = q->dir,
+		.console_dir = q->console_dir,
 		.disk_paths = args->disk_paths,
 		.disk_formats = args->disk_formats,
 		.disk_is_device = devices,
 		.disk_shared = args->disk_shared,
 		.first_fd = FIRST_CHILD_FD,
-		.incoming = incoming,
-		.cache_writeback = d->q->cache_writeback,
-		.sandbox_off = d->q->sandbox_off,
+		.cache_writeback = q->cache_writeback,
+		.sandbox_off = q->sandbox_off,
 	};
+}
 
-	for (size_t i = 0; i < args->spec->disks.n; i++)
-		devices[i] = is_device(args->disk_paths[i]);
+static void build_argv(struct domain *d, const struct domain_args *args, bool incoming)
+{
+	bool devices[SPEC_DRIVES_MAX];
+	struct qemu_argv_args a = qemu_args_of(d->q, args, devices);
+
+	a.incoming = incoming;
 	qemu_argv_build(&a, &d->argv);
+	qemu_plan_start(&a, &d->change.plan);
+	d->record.untuned = d->change.plan.n > 0;
 }
 
 /* What can be refused before anything is made. */
@@ -289,7 +334,7 @@ static int begin(struct domain *d, const struct domain_args *args, enum step ste
 
 	if (incoming)
 		d->listen_hosts = *args->listen_hosts;
-	r = qemu_save_record(d, ret_err);
+	r = qemu_state_argv(d, args, ret_err) ?: qemu_save_record(d, ret_err);
 	if (r < 0)
 		return r;
 	build_argv(d, args, incoming);
@@ -306,6 +351,7 @@ static int make(struct qemu *q, const struct domain_args *args, enum step step,
 		.epoch = args->epoch,
 		.incoming = step == STEP_PREPARE_IN,
 		.vnc = args->spec->vnc,
+		.pluggable = args->layout >= 2,
 	};
 	struct domain *d;
 	int r = check_args(q, args, ret_err);

@@ -54,7 +54,7 @@ static void take(struct domain *d)
 	const char *comma = "";
 
 	buf_str(&args, "{\"actions\":[");
-	for (unsigned i = 0; i < SPEC_DISKS_MAX; i++) {
+	for (unsigned i = 0; i < SPEC_DRIVES_MAX; i++) {
 		if (d->snapshot.disks >> i & 1)
 			buf_printf(&args,
 				   "%s{\"type\":\"blockdev-snapshot-internal-sync\",\"data\":{\"device\":\"disk%u\",\"name\":\"s-%s\"}}",

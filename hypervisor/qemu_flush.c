@@ -50,7 +50,7 @@ static bool is_written(const json_t *node)
 
 static void nodes_known(void *ctx, const struct err *err, const struct json_t *data)
 {
-	const char *argv[2 + SPEC_DISKS_MAX + 1] = { "/usr/bin/sync", "--data" };
+	const char *argv[2 + SPEC_DRIVES_MAX + 1] = { "/usr/bin/sync", "--data" };
 	const struct child_spec spec = { .argv = argv, .deadline_us = FIRST_US };
 	struct domain *d = ctx;
 	const json_t *node;

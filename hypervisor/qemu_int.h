@@ -6,6 +6,7 @@
 #include "base/map.h"
 #include "qemu.h"
 #include "qemu_argv.h"
+#include "qemu_plan.h"
 #include "qemu_proc.h"
 #include "qemu_record.h"
 #include "qmp_conn.h"
@@ -31,6 +32,8 @@ struct qemu {
 	struct map *domains; /* uuid text -> struct domain */
 	VEC(struct qemu_leaving *) leaving;
 	struct env_timer *adopt_timer;
+	struct child *cpu_probe;
+	char *cpus; /* what that has found, as words of offers.h; NULL: nothing yet */
 	bool adopting; /* adopted() is owed */
 };
 
@@ -77,6 +80,19 @@ struct qemu_copies {
 	struct env_timer *timer;
 };
 
+typedef void qemu_then_fn(struct domain *d, const struct err *err);
+
+/* A plan that is being carried out. */
+struct qemu_change {
+	qemu_plan plan;
+	size_t done;
+	struct json_t *found; /* by ACT_LOOK */
+	struct mono until;    /* the present action may be repeated; 0: it was not yet */
+	struct env_timer *timer;
+	struct child *child;
+	qemu_then_fn *then;
+};
+
 /*
  * Invariants: @pidfd is -1 and @qmp NULL until the process is up; @waiter is set exactly while
  * @step is not STEP_NONE; a domain stands in qemu->domains until it is freed.
@@ -106,7 +122,7 @@ struct domain {
 	char end[ERR_TEXT_MAX];       /* why it ended */
 	char waits_for[ERR_TEXT_MAX]; /* as it was told last */
 	/* While it comes up: */
-	struct qemu_argv argv;
+	struct qemu_argv argv, before; /* QEMU, and the program that has to run before it, if any */
 	struct child *child;
 	VEC(struct spec_nic) nics;
 	bool waits; /* to be started, see qemu_create_go_on */
@@ -122,12 +138,13 @@ struct domain {
 	struct snapshot_params snapshot; /* while that is under way */
 	unsigned snapshot_disk;          /* from which on the old one is still to be forgotten */
 	struct qemu_copies copies;
+	struct qemu_change change;
 	struct {
 		struct child *child;	/* that flushes now */
 		struct env_timer *timer; /* of the next time */
 		void (*then)(struct domain *d); /* told once the first flush is over */
 	} flush;
-	uint64_t device_size[SPEC_DISKS_MAX]; /* bytes, of those that are watched; else 0 */
+	uint64_t device_size[SPEC_DRIVES_MAX]; /* bytes, of those that are watched; else 0 */
 };
 
 /* qemu.c: life. */
@@ -165,6 +182,28 @@ void qemu_create_go_on(struct qemu *q);
 /* Ends a creation: tells why, then kills what there is of the process. */
 void qemu_create_fail(struct domain *d, const struct err *err);
 void qemu_create_release(struct domain *d);
+
+/* The result points into @args and to @devices, which is filled. */
+struct qemu_argv_args qemu_args_of(const struct qemu *q, const struct domain_args *args, bool devices[static SPEC_DRIVES_MAX]);
+
+/* qemu_change.c */
+int qemu_change(void *drv, struct domain *d, const struct guest_spec *from, const struct domain_args *to, driver_done_fn *done, void *ctx,
+		struct err *ret_err);
+/* Carries out d->change.plan. Calls @then unless the process ends; from inside if the plan is empty. */
+void qemu_change_run(struct domain *d, qemu_then_fn *then);
+void qemu_change_forget(struct domain *d);
+void qemu_device_left(struct domain *d, const struct json_t *data);
+
+/* qemu_wire.c: @done gets @d. */
+int qemu_wire(struct domain *d, const struct spec_nic *nic, child_done_fn *done, struct child **ret_child, struct err *ret_err);
+extern const char qemu_unwire_script[]; /* $1: one of the guest's taps */
+
+/* qemu_state.c */
+int qemu_state_argv(struct domain *d, const struct domain_args *args, struct err *ret_err); /* fills d->before */
+bool qemu_tpm_end(const struct domain *d); /* kills the guest's swtpm; true once there is none */
+
+/* qemu_offers.c */
+bool qemu_offers(void *drv, struct buf *out);
 
 /* qemu_taps.c: the taps of a guest, from before its process to after it. */
 int qemu_taps_open(struct domain *d, struct err *ret_err); /* those of d->nics */

@@ -53,6 +53,9 @@ int qemu_record_write(const char *dir, const struct qemu_record *r, struct err *
 		   (unsigned long long)r->epoch, r->incoming ? "true" : "false",
 		   r->kvm ? "true" : "false", r->name, (unsigned long long)r->note, r->pid);
 	put_peers(&r->peers, &b);
+	buf_str(&b, r->pluggable ? ",\"pluggable\":true" : "");
+	buf_str(&b, r->shaped ? ",\"shaped\":true" : "");
+	buf_str(&b, r->untuned ? ",\"untuned\":true" : "");
 	buf_printf(&b,
 		   ",\"ran\":%s,\"start\":%llu,\"uuid\":\"%s\",\"version\":1,\"vnc\":%s}\n",
 		   r->ran ? "true" : "false", (unsigned long long)r->start, id_text(&r->uuid, uuid),
@@ -124,6 +127,9 @@ static int read_root(json_t *root, struct qemu_record *r)
 	if (read_bool(root, "incoming", &r->incoming) < 0 || read_bool(root, "ran", &r->ran) < 0 ||
 	    read_bool(root, "vnc", &r->vnc) < 0 || read_bool(root, "kvm", &r->kvm) < 0)
 		return -EINVAL;
+	read_bool(root, "pluggable", &r->pluggable);
+	read_bool(root, "shaped", &r->shaped);
+	read_bool(root, "untuned", &r->untuned);
 	return read_peers(root, &r->peers);
 }
 
@@ -182,6 +188,7 @@ void qemu_record_remove(const char *dir, const struct id *uuid)
 	static const char *const suffixes[] = {
 		QEMU_RECORD,	   QEMU_RECORD ".new", QEMU_AGENT_SOCKET,
 		QEMU_GUARD_SOCKET, QEMU_PORT_SOCKET,   QEMU_PIDFILE,
+		QEMU_TPM_SOCKET,   QEMU_TPM_PIDFILE,
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(suffixes); i++) {

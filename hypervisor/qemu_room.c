@@ -25,7 +25,7 @@ static int disk_in(const char *text, const char *before, const char *after)
 	if (strncmp(text, before, len) != 0 || text[len] < '0' || text[len] > '9')
 		return -1;
 	n = strtoul(text + len, &end, 10);
-	return strncmp(end, after, strlen(after)) == 0 && n < SPEC_DISKS_MAX ? (int)n : -1;
+	return strncmp(end, after, strlen(after)) == 0 && n < SPEC_DRIVES_MAX ? (int)n : -1;
 }
 
 /*
@@ -134,7 +134,7 @@ static void status_known(void *ctx, const struct err *err, const struct json_t *
 	if (err->code || d->info.state != DOMAIN_IO_ERROR)
 		return;
 	json_array_foreach (data, i, block) {
-		int disk = disk_in(qmp_str(block, "qdev"), "/machine/peripheral/vdisk", "/");
+		int disk = disk_in(strstr(qmp_str(block, "qdev"), "vdisk") ?: "", "vdisk", "");
 
 		if (disk < 0 || !qemu_room_may_heal(block))
 			continue;
@@ -150,7 +150,7 @@ void qemu_room_begin(struct domain *d)
 	if (d->info.state == DOMAIN_RUNNING) {
 		d->info.may_heal = false;
 		/* Of a file nothing more is known than that it took no more once. */
-		for (unsigned i = 0; i < SPEC_DISKS_MAX; i++)
+		for (unsigned i = 0; i < SPEC_DRIVES_MAX; i++)
 			if (!d->device_size[i])
 				d->info.fills[i] = 0;
 		room_watch(d);

@@ -22,6 +22,7 @@ struct qemu_leaving {
 	struct qemu *q;
 	struct id uuid;
 	struct qemu_taps taps; /* until the child has them */
+	bool shaped; /* see qemu_wire.c */
 	struct child *child;
 	struct env_timer *timer; /* to the child, and to its end */
 };
@@ -36,7 +37,7 @@ void qemu_taps_close(struct qemu_taps *t)
 int qemu_taps_open(struct domain *d, struct err *ret_err)
 {
 	for (size_t i = 0; i < d->nics.n; i++) {
-		int fd = qemu_tap_open(&d->info.uuid, i, &d->nics.v[i], ret_err);
+		int fd = qemu_tap_open(&d->info.uuid, d->nics.v[i].at.slot, &d->nics.v[i], ret_err);
 
 		if (fd < 0)
 			return fd;
@@ -83,9 +84,13 @@ static void give_to_child(void *ctx)
 	static const char *const argv[] = { LAST_HOLDER, NULL };
 	struct qemu_leaving *l = ctx;
 	const struct children *children = &l->q->children;
-	struct child_spec spec = { .argv = argv, .fds = l->taps.fds, .n_fds = l->taps.n };
-	int r = children->ops->spawn(children->ctx, &spec, have_left, l, &l->child, NULL);
+	char tap[16];
+	const char *const unwire[] = { "/bin/sh", "-c", qemu_unwire_script, "unwire", tap, NULL };
+	struct child_spec spec = { .argv = l->shaped ? unwire : argv, .fds = l->taps.fds, .n_fds = l->taps.n };
+	int r;
 
+	qemu_tap_name(&l->uuid, 0, tap);
+	r = children->ops->spawn(children->ctx, &spec, have_left, l, &l->child, NULL);
 	qemu_taps_close(&l->taps);
 	if (r == 0)
 		env_timer(&l->q->env, &l->timer, LEAVE_MAX_US, too_late, l);
@@ -97,10 +102,10 @@ void qemu_taps_leave(struct domain *d)
 {
 	struct qemu_leaving *l;
 
-	if (!d->taps.n)
+	if (!d->taps.n && !d->record.shaped)
 		return;
 	l = mem_new(struct qemu_leaving);
-	*l = (struct qemu_leaving){ .q = d->q, .uuid = d->info.uuid, .taps = d->taps };
+	*l = (struct qemu_leaving){ .q = d->q, .uuid = d->info.uuid, .taps = d->taps, .shaped = d->record.shaped };
 	d->taps.n = 0;
 	vec_push(&d->q->leaving, l);
 	env_timer(&d->q->env, &l->timer, LEAVE_US, give_to_child, l);

@@ -142,6 +142,7 @@ static const struct {
 	{ "BLOCK_WRITE_THRESHOLD", qemu_room_event },
 	{ "MIGRATION", qemu_migration_event },
 	{ "MIGRATION_PASS", qemu_migration_pass },
+	{ "DEVICE_DELETED", qemu_device_left },
 	{ "VSERPORT_CHANGE", qemu_port_event },
 };
 

@@ -10,3 +10,4 @@ hypervisor.units := spec qmp accel qemu_argv qemu_record tcp_left qemu_proc qemu
 MANUALS += hypervisor/hypervisor.7.scd
 hypervisor.adapters += qemu_visit.c qemu_usage.c
 hypervisor.units += keys
+hypervisor.adapters += qemu_change.c qemu_wire.c qemu_state.c qemu_offers.c

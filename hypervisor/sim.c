@@ -211,6 +211,14 @@ SIM_STEP(sim_shutdown, STEP_SHUTDOWN)
 SIM_STEP(sim_cancel_send, STEP_CANCEL_SEND)
 SIM_STEP(sim_activate, STEP_ACTIVATE)
 SIM_STEP(sim_resume_source, STEP_RESUME_SOURCE)
+SIM_STEP(sim_reset, STEP_RESET)
+
+static int sim_change(void *drv, struct domain *d, const struct guest_spec *from, const struct domain_args *to, driver_done_fn *done, void *ctx,
+		      struct err *ret_err)
+{
+	(void)drv, (void)from, (void)to;
+	return begin(d, STEP_CHANGE, done, ctx, ret_err);
+}
 
 static int sim_resize(void *drv, struct domain *d, unsigned disk, uint64_t bytes, driver_done_fn *done, void *ctx,
 		      struct err *ret_err)
@@ -387,6 +395,8 @@ static const struct driver_ops sim_ops = {
 	.cancel_send = sim_cancel_send,
 	.activate = sim_activate,
 	.resume_source = sim_resume_source,
+	.reset = sim_reset,
+	.change = sim_change,
 	.resize = sim_resize,
 	.snapshot = sim_snapshot,
 	.snapshot_stop = sim_snapshot_stop,

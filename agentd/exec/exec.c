@@ -62,7 +62,7 @@ static void job_free(void *p)
 	vec_each(path, &j->paths)
 		free(*path);
 	vec_free(&j->paths);
-	for (size_t i = 0; i < SPEC_DISKS_MAX; i++)
+	for (size_t i = 0; i < SPEC_DRIVES_MAX; i++)
 		free(j->places[i]);
 	vec_free(&j->tickets);
 	free(j);

@@ -65,7 +65,7 @@ struct job {
 	struct mono told;		/* when its progress was reported last */
 	uint32_t strides;		/* of a migration: as far as that was */
 	bool copied;			/* the hypervisor has done so with what it was given a place for */
-	char *places[SPEC_DISKS_MAX];	/* of a snapshot, by part: what the hypervisor copies that volume to; else NULL */
+	char *places[SPEC_DRIVES_MAX];	/* of a snapshot, by part: what the hypervisor copies that volume to; else NULL */
 };
 
 struct pool_name {

@@ -98,9 +98,9 @@ static void create(struct job *j, enum access_mode mode, bool incoming)
 {
 	const struct driver_ops *ops = j->x->conf.driver.ops;
 	struct exec *x = j->x;
-	const char *formats[SPEC_DISKS_MAX];
+	const char *formats[SPEC_DRIVES_MAX];
 	const struct guest *g = model_guest(x->conf.model, j->op.guest);
-	bool shared[SPEC_DISKS_MAX];
+	bool shared[SPEC_DRIVES_MAX];
 	struct hosts hosts = { 0 };
 	struct domain_args args = {
 		.spec = j->spec, .epoch = j->op.epoch, .disk_paths = (const char *const *)j->paths.v, .disk_formats = formats,

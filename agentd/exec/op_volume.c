@@ -49,7 +49,7 @@ static void moves_on(void *ctx, const struct storage_progress *p)
 
 	if (p->size)
 		j->size = p->size;
-	if (p->place && j->parts < SPEC_DISKS_MAX) {
+	if (p->place && j->parts < SPEC_DRIVES_MAX) {
 		mem_freep(&j->places[j->parts]);
 		j->places[j->parts] = mem_strdup(p->place);
 	}
@@ -131,7 +131,7 @@ static int disk_of(const struct job *j, const struct volume *v)
 
 static bool has_places(const struct job *j)
 {
-	for (size_t i = 0; i < SPEC_DISKS_MAX; i++)
+	for (size_t i = 0; i < SPEC_DRIVES_MAX; i++)
 		if (j->places[i])
 			return true;
 	return false;
@@ -154,14 +154,14 @@ static void copies_move_on(void *ctx, unsigned per_cent)
 static int tell_snapshot(struct job *j, struct local *l, struct err *ret_err)
 {
 	const struct driver *driver = &j->x->conf.driver;
-	const char *copies[SPEC_DISKS_MAX] = { NULL };
+	const char *copies[SPEC_DRIVES_MAX] = { NULL };
 	struct snapshot_params params = { .take = j->op.kind == OP_SNAPSHOT_CREATE, .copies = copies, .progress = copies_move_on };
 	const struct volume *v;
 
-	for (size_t i = 0; i < SPEC_DISKS_MAX && (v = volume_after(j, i)); i++) {
+	for (size_t i = 0; i < SPEC_DRIVES_MAX && (v = volume_after(j, i)); i++) {
 		int disk = disk_of(j, v);
 
-		if (disk < 0 || disk >= SPEC_DISKS_MAX)
+		if (disk < 0 || disk >= SPEC_DRIVES_MAX)
 			return err_set(ret_err, -ESTALE, "guest %s: volume %s/%s is none of its disks any more", j->op.guest, v->pool, v->name);
 		STRCPY(params.name, v->task->name);
 		if (!strcmp(v->format, "qcow2"))
@@ -376,7 +376,7 @@ static bool leave_place(struct job *j, size_t part, bool in_use)
 
 static bool has_left_places(struct job *j, bool in_use)
 {
-	for (size_t i = 0; j->failure[0] && i < SPEC_DISKS_MAX; i++)
+	for (size_t i = 0; j->failure[0] && i < SPEC_DRIVES_MAX; i++)
 		if (!leave_place(j, i, in_use))
 			return false;
 	return true;

@@ -131,7 +131,7 @@ static void next_disk(struct growth *g)
 
 	if (l)
 		driver(g->x)->info(g->x->conf.driver.drv, l->domain, &info);
-	for (; l && guest && g->disk < guest->volumes.n && g->disk < SPEC_DISKS_MAX; g->disk++) {
+	for (; l && guest && g->disk < guest->volumes.n && g->disk < SPEC_DRIVES_MAX; g->disk++) {
 		const struct guest_volume *disk = &guest->volumes.v[g->disk];
 		struct storage_work w;
 
@@ -183,7 +183,7 @@ static bool fills(const struct exec *x, const struct local *l)
 	struct domain_info info;
 
 	driver(x)->info(x->conf.driver.drv, l->domain, &info);
-	for (size_t i = 0; i < SPEC_DISKS_MAX; i++)
+	for (size_t i = 0; i < SPEC_DRIVES_MAX; i++)
 		if (info.fills[i])
 			return true;
 	return false;

@@ -125,7 +125,7 @@ static void tear_down_guest(struct guest *g)
 
 static int keep(struct guest *g, struct answer *answer, struct err *err)
 {
-	const char *copies[SPEC_DISKS_MAX] = { g->copy };
+	const char *copies[SPEC_DRIVES_MAX] = { g->copy };
 	const struct snapshot_params params = { .name = "s", .disks = 2, .take = true, .copies = copies };
 
 	return g->n->driver.ops->snapshot(g->n->driver.drv, g->n->domain, &params, on_done, answer, err);

@@ -1,0 +1,78 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What a definition asks of a node. */
+#include "offers.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#define VERSIONS_MAX 9
+
+/* Only flags that switch a defence on. A flag that declares the host immune would tie the guest to such hosts. */
+const char *const offers_flags[] = { "pcid", "spec-ctrl", "stibp",    "ssbd",      "md-clear",
+				     "ibpb", "amd-stibp", "amd-ssbd", "virt-ssbd", NULL };
+
+/* The newest first. AMD's hosts can run Intel's older models too. */
+static const char *const models[] = {
+	"GraniteRapids",      "SapphireRapids", "EPYC-Genoa", "Icelake-Server", "Cooperlake",
+	"Cascadelake-Server", "Skylake-Server", "EPYC-Milan", "EPYC-Rome",      "EPYC",
+	"Skylake-Client",     "Broadwell",      "Haswell",    "Opteron_G5",     "Opteron_G4",
+	"IvyBridge",          "SandyBridge",    "Westmere",   "Nehalem",
+};
+
+/* With its version, since another QEMU may mean something else by the bare name. */
+static bool best_model(offers_has_fn *has, const void *ctx, struct buf *out)
+{
+	char word[64];
+
+	for (size_t i = 0; i < ARRAY_SIZE(models); i++)
+		for (int version = VERSIONS_MAX; version > 0; version--) {
+			snprintf(word, sizeof(word), "cpu:%s-v%d", models[i], version);
+			if (has(ctx, word)) {
+				buf_str(out, word + strlen("cpu:"));
+				return true;
+			}
+		}
+	return false;
+}
+
+void offers_best_cpu(offers_has_fn *has, const void *ctx, char ret[static OFFERS_CPU_MAX])
+{
+	_cleanup_(buf_free) struct buf cpu = { 0 };
+	bool found = best_model(has, ctx, &cpu);
+	char word[64];
+
+	for (const char *const *flag = offers_flags; found && *flag; flag++) {
+		snprintf(word, sizeof(word), "flag:%s", *flag);
+		if (has(ctx, word))
+			buf_printf(&cpu, ",+%s", *flag);
+	}
+	mem_strcpy(ret, OFFERS_CPU_MAX, buf_cstr(&cpu));
+}
+
+static void put_word(const char *kind, const char *list, struct buf *out)
+{
+	buf_printf(out, "%s:%.*s ", kind, (int)strcspn(list, ","), list);
+}
+
+void offers_needed(const struct guest_spec *spec, const char *cpu, struct buf *out)
+{
+	if (spec->firmware == SPEC_UEFI)
+		buf_str(out, "uefi ");
+	if (spec->tpm)
+		buf_str(out, "tpm ");
+	if (strchr(spec->machine, '-'))
+		put_word("machine", spec->machine, out);
+	if (spec->cpu || !*cpu)
+		return;
+	put_word("cpu", cpu, out);
+	while ((cpu = strchr(cpu, '+')))
+		put_word("flag", ++cpu, out);
+}
+
+void offers_wished(const struct guest_spec *spec, struct buf *out)
+{
+	if (spec->cpu)
+		put_word("cpu", spec->cpu, out);
+	for (size_t i = 0; i < spec->nics.n; i++)
+		put_word("bridge", spec->nics.v[i].bridge, out);
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What a node can give its guests, and what a definition asks for, as words:
+ *
+ *	cpu:MODEL    QEMU can offer this model here with all its features
+ *	flag:NAME    the same of a flag against Spectre and its kin
+ *	machine:NAME, bridge:NAME, uefi, tpm */
+#ifndef DOMUS_HYPERVISOR_OFFERS_H
+#define DOMUS_HYPERVISOR_OFFERS_H
+
+#include "spec.h"
+
+#define OFFERS_CPU_MAX 192 /* a model with its flags */
+
+extern const char *const offers_flags[]; /* NULL ends them */
+
+typedef bool offers_has_fn(const void *ctx, const char *word);
+/* The newest model that @has admits, with the flags that it admits; "": none. */
+void offers_best_cpu(offers_has_fn *has, const void *ctx, char ret[static OFFERS_CPU_MAX]);
+
+/* Each appends words with a space behind. @cpu is the model for a @spec that names none, or "". */
+void offers_needed(const struct guest_spec *spec, const char *cpu, struct buf *out);
+/*
+ * These keep no guest from a node: a bridge may have been made a moment ago, and QEMU runs a model
+ * without the features that the host lacks.
+ */
+void offers_wished(const struct guest_spec *spec, struct buf *out);
+
+#endif

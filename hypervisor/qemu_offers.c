@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The QEMU driver: what guests can have on this node. A QEMU without a machine is asked once. */
+#include "offers.h"
+#include "qemu_int.h"
+
+#include <jansson.h>
+#include <linux/ethtool.h>
+#include <linux/sockios.h>
+#include <net/if.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+
+enum { MODELS = 1, FLAGS, MACHINES };
+
+static void put_answer(const struct qmp_msg *msg, struct buf *out)
+{
+	const json_t *flags = qmp_object(qmp_object(msg->data, "model"), "props"), *item;
+	size_t i;
+
+	for (const char *const *flag = offers_flags; msg->id == FLAGS && *flag; flag++)
+		if (json_is_true(json_object_get(flags, *flag)))
+			buf_printf(out, "flag:%s ", *flag);
+	json_array_foreach(msg->data, i, item) {
+		const char *name = qmp_str(item, "name");
+
+		if (!spec_name_ok(name))
+			continue;
+		if (msg->id == MODELS &&
+		    !json_array_size(json_object_get(item, "unavailable-features")))
+			buf_printf(out, "cpu:%s ", name);
+		if (msg->id == MACHINES && !strncmp(name, "pc-", 3))
+			buf_printf(out, "machine:%s ", name);
+	}
+}
+
+/* After a failure the node offers nothing that is known, and the next call asks again. */
+static void probed(void *ctx, const struct child_end *end)
+{
+	struct qmp_reader reader = { 0 };
+	struct buf words = { 0 };
+	struct qemu *q = ctx;
+	struct qmp_msg msg;
+	bool whole = false;
+	struct err err;
+
+	q->cpu_probe = NULL;
+	qmp_feed(&reader, end->out, end->out_len, &err);
+	while (qmp_next(&reader, &msg, &err) > 0) {
+		put_answer(&msg, &words);
+		whole |= msg.id == MACHINES;
+		qmp_msg_clear(&msg);
+	}
+	qmp_reader_free(&reader);
+	if (whole)
+		q->cpus = buf_take(&words);
+	buf_free(&words);
+}
+
+static void probe(struct qemu *q)
+{
+	const char *const argv[] = { q->binary,
+				     "-machine",
+				     "none",
+				     "-accel",
+				     q->accel == ACCEL_KVM ? "kvm" : "tcg",
+				     "-nodefaults",
+				     "-no-user-config",
+				     "-display",
+				     "none",
+				     "-qmp",
+				     "stdio",
+				     NULL };
+	struct child_spec spec = { .argv = argv,
+				   .deadline_us = 30 * US_PER_S,
+				   .out_max = QMP_LINE_MAX / 2 };
+	_cleanup_(buf_free) struct buf input = { 0 };
+
+	qmp_command(&input, MACHINES + 1, "qmp_capabilities", NULL, false);
+	qmp_command(&input, MODELS, "query-cpu-definitions", NULL, false);
+	qmp_command(&input, FLAGS, "query-cpu-model-expansion",
+		    "{\"type\":\"full\",\"model\":{\"name\":\"max\"}}", false);
+	qmp_command(&input, MACHINES, "query-machines", NULL, false);
+	qmp_command(&input, MACHINES + 2, "quit", NULL, false);
+	spec.input = buf_cstr(&input);
+	q->children.ops->spawn(q->children.ctx, &spec, probed, q, &q->cpu_probe, NULL);
+}
+
+static bool is_bridge(int sock, const char *name)
+{
+	struct ethtool_drvinfo info = { .cmd = ETHTOOL_GDRVINFO };
+	struct ifreq req = { .ifr_data = (void *)&info };
+
+	STRCPY(req.ifr_name, name);
+	return ioctl(sock, SIOCETHTOOL, &req) == 0 && !strcmp(info.driver, "bridge");
+}
+
+static void put_bridges(struct buf *out)
+{
+	int sock = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct if_nameindex *all = if_nameindex();
+
+	for (const struct if_nameindex *i = all; i && i->if_name; i++)
+		if (spec_name_ok(i->if_name) && is_bridge(sock, i->if_name))
+			buf_printf(out, "bridge:%s ", i->if_name);
+	if (all)
+		if_freenameindex(all);
+	if (sock >= 0)
+		close(sock);
+}
+
+bool qemu_offers(void *drv, struct buf *out)
+{
+	struct qemu *q = drv;
+
+	if (!q->cpus && !q->cpu_probe && q->accel != ACCEL_AUTO)
+		probe(q);
+	if (!q->cpus)
+		return false;
+	if (access(QEMU_OVMF "OVMF_CODE_4M.fd", R_OK) == 0)
+		buf_str(out, "uefi ");
+	if (access(QEMU_SWTPM, X_OK) == 0)
+		buf_str(out, "tpm ");
+	buf_str(out, q->cpus);
+	put_bridges(out);
+	return true;
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The QEMU driver: UEFI variables and the TPM, which have to be there before QEMU.
+ *
+ * swtpm writes a volume of the guest, so the guest counts as gone only when swtpm is. swtpm inherits a
+ * lock on its pidfile: the kernel frees it when the process has ended, whichever agent has started it. */
+#include "qemu_int.h"
+
+#include <fcntl.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/file.h>
+#include <unistd.h>
+
+/* Empty variables get the firmware's template, its header last: an interrupted copy is made again. */
+static const char script[] =
+	"set -e; vars=$1 template=$2 state=$3 socket=$4 pidfile=$5\n"
+	"fail() { echo \"$*\" >&2; exit 1; }\n"
+	"if [ -n \"$vars\" ]; then\n"
+	"  [ -f \"$template\" ] || fail 'that node has no UEFI firmware: apt-get install ovmf'\n"
+	"  if cmp -s -n 4096 \"$vars\" /dev/zero; then\n"
+	"    for part in 'skip=1 seek=1' count=1; do\n"
+	"      dd if=\"$template\" of=\"$vars\" bs=4096 $part conv=notrunc,fsync status=none\n"
+	"    done\n"
+	"  fi\n"
+	"fi\n"
+	"[ -n \"$state\" ] || exit 0\n"
+	"[ -x " QEMU_SWTPM " ] || fail 'that node has no TPM: apt-get install swtpm'\n"
+	"exec 9>\"$pidfile\"; flock -n 9\n"
+	"exec " QEMU_SWTPM " socket --tpm2 --daemon --terminate --pid \"file=$pidfile\" \\\n"
+	"  --tpmstate \"backend-uri=file://$state,mode=0600\" \\\n"
+	"  --ctrl \"type=unixio,path=$socket,mode=0600\"\n";
+
+/* The path of @drive's volume; "": the guest has none. */
+static int path_of(const struct domain_args *args, const struct spec_disk *drive, const char **ret,
+		   struct err *ret_err)
+{
+	*ret = "";
+	for (size_t i = 0; spec_volume(args->spec, i); i++) {
+		if (spec_volume(args->spec, i) != drive)
+			continue;
+		*ret = args->disk_paths[i];
+		if (**ret != '/' || (args->disk_formats && strcmp(args->disk_formats[i], "raw")))
+			return err_set(ret_err, -EINVAL,
+				       "%s/%s has to be a raw volume in a folder or a volume group",
+				       drive->pool, drive->volume);
+	}
+	return 0;
+}
+
+int qemu_state_argv(struct domain *d, const struct domain_args *args, struct err *ret_err)
+{
+	_cleanup_(mem_freep) char *socket = qemu_path(d->q->dir, &d->info.uuid, QEMU_TPM_SOCKET);
+	_cleanup_(mem_freep) char *pidfile = qemu_path(d->q->dir, &d->info.uuid, QEMU_TPM_PIDFILE);
+	const char *template = args->spec->secure_boot ? QEMU_OVMF "OVMF_VARS_4M.ms.fd"
+						       : QEMU_OVMF "OVMF_VARS_4M.fd";
+	const char *vars, *state;
+
+	if (path_of(args, &args->spec->uefi_vars, &vars, ret_err) < 0 ||
+	    path_of(args, &args->spec->tpm_state, &state, ret_err) < 0)
+		return -EINVAL;
+	if (*vars || *state) {
+		const char *const argv[] = {
+			"/bin/sh", "-c",  script, "state", d->record.incoming ? "" : vars,
+			template,  state, socket, pidfile, NULL
+		};
+
+		for (size_t i = 0; i < ARRAY_SIZE(argv); i++)
+			vec_push(&d->before.args, argv[i] ? mem_strdup(argv[i]) : NULL);
+	}
+	return 0;
+}
+
+bool qemu_tpm_end(const struct domain *d)
+{
+	_cleanup_(mem_freep) char *pidfile = qemu_path(d->q->dir, &d->info.uuid, QEMU_TPM_PIDFILE);
+	int fd = open(pidfile, O_RDONLY | O_CLOEXEC);
+	char pid[16] = "";
+	bool ended;
+
+	if (fd < 0)
+		return errno == ENOENT;
+	ended = flock(fd, LOCK_EX | LOCK_NB) == 0;
+	if (!ended && read(fd, pid, sizeof(pid) - 1) > 0 && atoi(pid) > 1)
+		kill(atoi(pid), SIGKILL);
+	close(fd);
+	return ended;
+}
