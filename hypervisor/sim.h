@@ -37,6 +37,8 @@ enum sim_point {
 	SIM_RESUME_SOURCE,
 	SIM_RESIZE,
 	SIM_SNAPSHOT,
+	SIM_RESET,
+	SIM_CHANGE,
 	SIM_ADOPT,  /* it does not answer for a while: it is announced with its state unknown */
 	SIM_POINT_MAX,
 	SIM_POINT_INVALID = -1

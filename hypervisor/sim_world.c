@@ -15,6 +15,8 @@ static const char *const sim_point_names[SIM_POINT_MAX] = {
 	[SIM_ACTIVATE] = "activate", [SIM_RESUME_SOURCE] = "resume-source",
 	[SIM_RESIZE] = "resize",
 	[SIM_SNAPSHOT] = "snapshot",
+	[SIM_RESET] = "reset",
+	[SIM_CHANGE] = "change",
 	[SIM_ADOPT] = "adopt",
 };
 TABLE_DEFINE(sim_point, enum sim_point, SIM_POINT_MAX);
@@ -202,6 +204,8 @@ static const struct step_row {
 	[STEP_RESUME_SOURCE] = { effect_run, SIM_RESUME_SOURCE, false },
 	[STEP_RESIZE] = { effect_none, SIM_RESIZE, false },
 	[STEP_SNAPSHOT] = { effect_none, SIM_SNAPSHOT, false },
+	[STEP_RESET] = { effect_none, SIM_RESET, false },
+	[STEP_CHANGE] = { effect_none, SIM_CHANGE, false },
 };
 
 /*

@@ -17,7 +17,8 @@ build="gcc libc6-dev make pkg-config python3 libglib2.0-dev libqb-dev libcpg-dev
 	libjansson-dev libssl-dev libxml2-dev libdevmapper-dev libiscsi-dev pacemaker-dev bison flex scdoc"
 tests="libcmocka-dev clang-format shellcheck binutils openssl libxen-dev openssh-client openssh-server"
 lab="corosync python3-pytest nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
-	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt"
+	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt
+	ovmf swtpm busybox-static"
 all="$build $tests $lab"
 model="gcc libc6-dev make python3 spin"
 fuzz="clang libclang-rt-dev"

@@ -68,6 +68,8 @@ static const struct field command_rows[] = {
 	ROW(32, BOOL, command, foreign, .since = 5),
 	TEXT(33, command, resource, .since = 5),
 	ROW(34, U32, command, sum, .since = 5),
+	ROW(35, BOOL, command, devices, .since = 6),
+	ROW(36, BOOL, command, freezes, .since = 6),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 
@@ -75,6 +77,7 @@ static const struct field list_rows[] = {
 	LIST(1, command, params, MODEL_PARAMS_MAX, fence_param_record),
 	LIST(2, command, facts, FACTS_MAX, fact_record),
 	LIST(3, command, unset, FACTS_MAX, fact_record),
+	LIST(4, command, offers, MODEL_OFFERS_MAX, offer_record),
 };
 const struct record_type command_lists = RECORD(command, list_rows);
 
@@ -121,6 +124,11 @@ static bool is_named(const char *fields, const char *key)
 		if ((at == fields || at[-1] == ' ') && (!at[len] || at[len] == ' '))
 			return true;
 	return false;
+}
+
+bool command_names(enum command_kind kind, const char *field)
+{
+	return is_named(kinds[kind].fields, field);
 }
 
 static const char *stray_in(const struct record_type *type, const struct command *c, const char *fields)

@@ -68,9 +68,12 @@ struct command {
 	char detail[128];
 	char text[MODEL_PATH_MAX];
 	char reason[MODEL_TEXT_MAX];
-	struct guest *guest;		/* CMD_GUEST_DEFINE: owned */
+	struct guest *guest;		/* owned */
 	VEC(struct fence_conf_param) params;
 	facts facts, unset;
+	offers offers;
+	bool devices;			/* CMD_GUEST_CHANGE; since level 6 */
+	bool freezes;			/* CMD_VOLUME_CLONE; since level 6 */
 	char *policy;			/* CMD_POLICY_SET: owned */
 };
 
@@ -82,6 +85,9 @@ uint32_t command_level(const struct command *c);
 
 /* The key of a field that @c has and its kind does not name; NULL: none. */
 const char *command_stray(const struct command *c);
+
+/* Whether commands of this kind have that field. */
+bool command_names(enum command_kind kind, const char *field);
 
 /* Its rows: members of fixed size, and lists. */
 extern const struct record_type command_record, command_lists;

@@ -122,8 +122,10 @@ COMMAND(SNAPSHOT_DELETE, volume_change, "snapshot-delete", 4, "pool name detail"
 COMMAND(SNAPSHOT_REVERT, volume_change, "snapshot-revert", 4, "pool name detail")
 /* text: the file; node, incarnation: the one that sees it */
 COMMAND(IMAGE_EXPORT, volume_change, "image-export", 4, "pool name text format node incarnation")
-/* people; from, at: a volume, and a snapshot of it or ""; text: its pool, if that is another one; ok: a thin copy */
-COMMAND(VOLUME_CLONE, volume_clone, "volume-clone", 4, "pool name from at text ok format size")
+/* people; from, at: a volume, and a snapshot of it or ""; text: its pool, if that is another one; ok: a thin copy;
+ * freezes: also of a stopped guest's disk, and that guest cannot start while there are such copies */
+COMMAND(VOLUME_CLONE, volume_clone, "volume-clone", 4,
+	"pool name from at text ok format size freezes")
 /* text: the file; detail: its SHA-256 or ""; size: 0, or the least; node, incarnation: the one that sees the file */
 COMMAND(IMAGE_IMPORT, image_import, "image-import", 4,
 	"pool name text detail format size node incarnation")
@@ -169,3 +171,18 @@ COMMAND(RESOURCE_STOP, resource_stop, "resource-stop", 5, "resource name node si
 /* size: MiB/s; detail: the target's address */
 COMMAND(RESOURCE_MIGRATE, resource_migrate, "resource-migrate", 5,
 	"resource name node size downtime_ms detail")
+
+/* ---- machines that change ---- */
+
+/*
+ * people; guest: the definition for the next start, and in its change.now the one to run with; devices: the owner has to see to that;
+ * epoch, size: the owner's epoch and the index that both were made for; detail: the change in words
+ */
+COMMAND(GUEST_CHANGE, guest_change, "guest-change", 6, "name guest devices epoch size detail ok")
+/* people; guest: the definition with the new name; size: the index that it was made for; ok: though rules know the old name */
+COMMAND(GUEST_RENAME, guest_rename, "guest-rename", 6, "name guest size ok")
+/* people; a stop and a start */
+COMMAND(GUEST_REBOOT, guest_reboot, "guest-reboot", 6, "name stop_now")
+COMMAND(GUEST_RESET, guest_reset, "guest-reset", 6, "name ok")
+/* executors */
+COMMAND(REPORT_OFFERS, report_offers, "report-offers", 6, "node offers")

@@ -75,13 +75,15 @@ static void set_definition(struct lookup *l, const struct guest *g, struct guest
 
 void lookup_add_guest(struct model *m, struct guest *g)
 {
-	set_definition(m->lookup, g, g);
+	for (size_t i = 0; guest_definition(g, i); i++)
+		set_definition(m->lookup, guest_definition(g, i), g);
 	lookup_update_guest(m, g);
 }
 
 void lookup_remove_guest(struct model *m, const struct guest *g)
 {
-	set_definition(m->lookup, g, NULL);
+	for (size_t i = 0; guest_definition(g, i); i++)
+		set_definition(m->lookup, guest_definition(g, i), NULL);
 	map_remove(m->lookup->awake, g->name);
 	map_remove(m->lookup->unsettled, g->name);
 	m->lookup->removals++;

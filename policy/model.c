@@ -105,6 +105,8 @@ static const char *const op_kind_names[OP_KIND_MAX] = {
 	[OP_KILL] = "kill",
 	[OP_PAUSE] = "pause",
 	[OP_RESUME] = "resume",
+	[OP_CHANGE] = "change",
+	[OP_RESET] = "reset",
 	[OP_PREPARE_IN] = "prepare-in",
 	[OP_SEND] = "send",
 	[OP_ACTIVATE] = "activate",
@@ -320,6 +322,21 @@ bool guest_has_volume(const struct guest *g, const char *pool, const char *name)
 		if (!strcmp(v->pool, pool) && !strcmp(v->name, name))
 			return true;
 	return false;
+}
+
+const struct guest *guest_definition(const struct guest *g, size_t i)
+{
+	const struct guest *const all[] = { g, g->next, g->change.now, g->change.then };
+
+	for (size_t k = 0; k < ARRAY_SIZE(all); k++)
+		if (all[k] && !i--)
+			return all[k];
+	return NULL;
+}
+
+bool guest_holds_volume(const struct guest *g, const char *pool, const char *name)
+{
+	return g->owner.node && (guest_has_volume(g, pool, name) || (g->change.now && guest_has_volume(g->change.now, pool, name)));
 }
 
 uint32_t guest_stop_timeout_s(const struct guest *g)

@@ -155,6 +155,22 @@ struct guest_resource {
 };
 #define MODEL_SUMS_MAX 32
 
+/* Something that a node can give its guests: "uefi", "cpu:Haswell-v4". The words are the hypervisor's. */
+struct offered {
+	char word[MODEL_NAME_MAX];
+};
+typedef VEC(struct offered) offers;
+#define MODEL_OFFERS_MAX 512
+
+/*
+ * A change of a running guest's devices. Invariant: @now and @then are set from OP_CHANGE's order until its report or the end of
+ * the process, and their volumes are the guest's for as long.
+ */
+struct guest_change {
+	struct guest *now, *then;	/* owned definitions: to run with, and for the next start */
+	char failed[MODEL_TEXT_MAX];	/* why the last change or reset was not made */
+};
+
 struct guest {
 	char name[MODEL_NAME_MAX];
 	struct id uuid;
@@ -167,6 +183,17 @@ struct guest {
 	facts facts;
 	enum after on_poweroff, on_reboot, on_crash;
 	uint32_t stop_timeout_s, restart_max, restart_window_s;
+
+	/* Since level 6. The members up to @wants are a definition (definition_record); while it has an owner, the one that it runs with. */
+	uint32_t spec_level;		/* 0, or the level that it takes to read @spec */
+	uint32_t balloon_mib;		/* of @memory_mib the guest is asked to use only so much; 0: all */
+	char cpu[192];			/* the model that it got at its birth, unless @spec names one; "": Nehalem */
+	offers wants;			/* it runs only where all these are offered */
+	struct guest *next;		/* owned; the definition for its next start. NULL: the same, and always without an owner */
+	struct guest_change change;
+	uint64_t defined;		/* index at which one of its definitions changed last */
+	uint32_t layout;		/* of its process; 0: layout 1, or it has none */
+	bool reboots;			/* it is being stopped in order to start again */
 
 	VEC(uint32_t) sums;		/* of the files that have defined it, the present one last; since level 5 */
 	enum manager manager;		/* since level 5 */
@@ -320,6 +347,7 @@ struct node {
 	uint32_t cpus;
 	char version[MODEL_VERSION_MAX];	/* of its agent; "": not told */
 	facts facts;			/* set by people, programs and its agent */
+	offers offers;			/* sorted; none: not known. Since level 6 */
 	/* fencing */
 	char fence_agent[MODEL_NAME_MAX];	/* "": none */
 	VEC(struct fence_conf_param) fence_params;
@@ -379,6 +407,7 @@ struct volume {
 	uint64_t shared;
 	VEC(struct snapshot) snapshots;	/* the newest last */
 	uint32_t site;			/* in which of its pool's sites it lies (sites.h); 0: not known; since level 5 */
+	uint64_t plugged;		/* index at which a running guest got it last: the least epoch of its tickets; since level 6 */
 	uint32_t per_cent;		/* of what is being done to it */
 	struct volume_task *task;	/* owned; NULL: nothing beyond what @state says */
 };
@@ -415,6 +444,7 @@ enum op_kind {
 	OP_PREPARE_IN, OP_SEND, OP_ACTIVATE, OP_RESUME_SOURCE,
 	OP_FENCE, OP_VOLUME_CREATE, OP_VOLUME_DELETE,
 	OP_VOLUME_RESIZE, OP_VOLUME_RENAME, OP_SNAPSHOT_CREATE, OP_SNAPSHOT_DELETE, OP_SNAPSHOT_REVERT, OP_IMAGE_EXPORT,
+	OP_CHANGE, OP_RESET,
 	OP_KIND_MAX,
 	OP_KIND_INVALID = -1
 };
@@ -591,6 +621,10 @@ const struct volume *model_busy_volume(const struct model *m, const struct guest
 const struct volume *model_thin_copy(const struct model *m, const struct volume *v);
 const struct snapshot *volume_snapshot(const struct volume *v, const char *name);
 void volume_free(void *v);
+/* A guest's definitions, counted from 0: the guest itself comes first. NULL behind the last. */
+const struct guest *guest_definition(const struct guest *g, size_t i);
+/* Whether a process of the guest may have this volume open. */
+bool guest_holds_volume(const struct guest *g, const char *pool, const char *name);
 bool guest_has_volume(const struct guest *g, const char *pool, const char *name);
 
 /* Guests that name a volume, in the order of their names. */

@@ -100,8 +100,40 @@ static const struct field reason_rows[] = {
 };
 static const struct record_type reason_record = RECORD(reason, reason_rows);
 
+static const struct field offer_rows[] = { TEXT(1, offered, word, ALWAYS) };
+const struct record_type offer_record = RECORD(offered, offer_rows);
+
+/* Those rows of a guest that people define. */
+static const struct field definition_rows[] = {
+	ROW(181, U32, guest, balloon_mib, .since = 6),
+	TEXT(182, guest, cpu, .since = 6),
+	ROW(102, BOOL, guest, guest_agent, .since = 4),
+	ROW(4, U32, guest, memory_mib, ALWAYS),
+	TEXT(1, guest, name, ALWAYS),
+	LIST(154, guest, needs, MODEL_NEEDS_MAX, need_record, .show = show_needs, .since = 4),
+	ENUM(8, guest, on_crash, AFTER_MAX, after_text, ALWAYS),
+	ENUM(6, guest, on_poweroff, AFTER_MAX, after_text, ALWAYS),
+	ENUM(7, guest, on_reboot, AFTER_MAX, after_text, ALWAYS),
+	ROW(10, U32, guest, restart_max, ALWAYS),
+	ROW(11, U32, guest, restart_window_s, ALWAYS),
+	ROW(156, STRING, guest, spec, .max = COMMAND_SPEC_MAX, ALWAYS),
+	ROW(180, U32, guest, spec_level, .since = 6),
+	ROW(9, U32, guest, stop_timeout_s, ALWAYS),
+	ROW(2, ID, guest, uuid, ALWAYS),
+	ROW(5, U32, guest, vcpus, ALWAYS),
+	LIST(157, guest, volumes, COMMAND_VOLUMES_MAX, guest_volume_record, ALWAYS),
+	LIST(183, guest, wants, MODEL_OFFERS_MAX, offer_record, .since = 6),
+};
+const struct record_type definition_record = RECORD(guest, definition_rows);
+
 static const struct field guest_rows[] = {
+	ROW(181, U32, guest, balloon_mib, .since = 6),
 	ENUM(15, guest, before_loss, GUEST_STATE_MAX, guest_state_text, ALWAYS),
+	TEXT(187, guest, change.failed, .since = 6),
+	ROW(185, OPTION, guest, change.now, .of = &definition_record, .since = 6),
+	ROW(186, OPTION, guest, change.then, .of = &definition_record, .since = 6),
+	TEXT(182, guest, cpu, .since = 6),
+	ROW(188, U64, guest, defined, .since = 6),
 	ENUM(12, guest, desired, DESIRED_MAX, desired_text, ALWAYS),
 	LIST(150, guest, facts, FACTS_MAX, fact_record, .show = show_facts),
 	LIST(151, guest, failures, FAILURES_MAX, failure_record, ALWAYS),
@@ -114,6 +146,7 @@ static const struct field guest_rows[] = {
 	ROW(34, U32, guest, last_move.to, ALWAYS),
 	ROW(36, U32, guest, last_move.total_ms, ALWAYS),
 	ROW(152, U32, guest, last_node, .since = 5),
+	ROW(189, U32, guest, layout, .since = 6),
 	ENUM(170, guest, manager, MANAGER_MAX, manager_text, .since = 5),
 	ROW(4, U32, guest, memory_mib, ALWAYS),
 	LIST(153, guest, misses, MODEL_MISSES_MAX, miss_record, .since = 5),
@@ -135,6 +168,7 @@ static const struct field guest_rows[] = {
 	ROW(43, I64, guest, move_retry_us, ALWAYS),
 	TEXT(1, guest, name, ALWAYS),
 	LIST(154, guest, needs, MODEL_NEEDS_MAX, need_record, .show = show_needs, .since = 4),
+	ROW(184, OPTION, guest, next, .of = &definition_record, .since = 6),
 	ENUM(8, guest, on_crash, AFTER_MAX, after_text, ALWAYS),
 	ENUM(6, guest, on_poweroff, AFTER_MAX, after_text, ALWAYS),
 	ENUM(7, guest, on_reboot, AFTER_MAX, after_text, ALWAYS),
@@ -145,6 +179,7 @@ static const struct field guest_rows[] = {
 	ROW(45, BOOL, guest, ran, ALWAYS),
 	ROW(101, BOOL, guest, ready),
 	LIST(155, guest, reasons, MODEL_REASONS_MAX, reason_record, ALWAYS),
+	ROW(190, BOOL, guest, reboots, .since = 6),
 	TEXT(171, guest, resource.address, .since = 5),
 	ROW(172, U32, guest, resource.downtime_ms, .since = 5),
 	ROW(173, U32, guest, resource.mib_per_s, .since = 5),
@@ -156,6 +191,7 @@ static const struct field guest_rows[] = {
 	ROW(44, I64, guest, resume_retry_us, ALWAYS),
 	ROW(3, U64, guest, revision, ALWAYS),
 	ROW(156, STRING, guest, spec, .max = COMMAND_SPEC_MAX, ALWAYS),
+	ROW(180, U32, guest, spec_level, .since = 6),
 	ENUM(14, guest, state, GUEST_STATE_MAX, guest_state_text, ALWAYS),
 	ROW(13, BOOL, guest, stop_now, ALWAYS),
 	ROW(9, U32, guest, stop_timeout_s, ALWAYS),
@@ -164,6 +200,7 @@ static const struct field guest_rows[] = {
 	ROW(5, U32, guest, vcpus, ALWAYS),
 	LIST(157, guest, volumes, COMMAND_VOLUMES_MAX, guest_volume_record, ALWAYS),
 	ROW(40, U32, guest, wanted_node, ALWAYS),
+	LIST(183, guest, wants, MODEL_OFFERS_MAX, offer_record, .since = 6),
 	ROW(41, BOOL, guest, wants_move, ALWAYS),
 };
 const struct record_type guest_record = RECORD(guest, guest_rows);
@@ -204,6 +241,7 @@ static const struct field node_rows[] = {
 	ROW(8, BOOL, node, leaving, ALWAYS),
 	ROW(16, U64, node, memory_mib, ALWAYS),
 	TEXT(2, node, name, ALWAYS),
+	LIST(180, node, offers, MODEL_OFFERS_MAX, offer_record, .since = 6),
 	TEXT(15, node, proof.by, ALWAYS),
 	ROW(11, ID, node, proof.incarnation, ALWAYS),
 	ROW(13, U64, node, proof.index, ALWAYS),
@@ -280,6 +318,7 @@ static const struct field volume_rows[] = {
 	TEXT(2, volume, name, ALWAYS),
 	ROW(7, U64, volume, operation, ALWAYS),
 	ROW(104, U32, volume, per_cent),
+	ROW(180, U64, volume, plugged, .since = 6),
 	TEXT(1, volume, pool, ALWAYS),
 	TEXT(9, volume, reason, ALWAYS),
 	ROW(3, U64, volume, revision, ALWAYS),

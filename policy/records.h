@@ -11,5 +11,6 @@ extern const struct record_type guest_record, node_record, pool_record, volume_r
 	operation_record;
 /* Parts that commands have as well. */
 extern const struct record_type fact_record, fence_param_record;
+extern const struct record_type definition_record, offer_record;
 
 #endif

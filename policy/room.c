@@ -97,7 +97,7 @@ static bool fits(const struct model *m, const room_rules *rules, const struct no
 	return needed <= room_has(rules, n, resource);
 }
 
-bool room_for(const struct model *m, const struct node *n, const struct guest *g)
+bool room_instead(const struct model *m, const struct node *n, const struct guest *but, const struct guest *g)
 {
 	struct map_iter it = { 0 };
 	room_rules rules = { 0 };
@@ -108,7 +108,7 @@ bool room_for(const struct model *m, const struct node *n, const struct guest *g
 
 	vec_push(&there, g);
 	while ((other = map_next(m->lookup->awake, &it)))
-		if (other->owner.node == n->id || guest_coming_to(other) == n->id)
+		if (other != but && (other->owner.node == n->id || guest_coming_to(other) == n->id))
 			vec_push(&there, other);
 	room_rules_of(m->rules, &rules);
 	room = fits(m, &rules, n, g, &there, "memory") && fits(m, &rules, n, g, &there, "cpu");
@@ -117,4 +117,9 @@ bool room_for(const struct model *m, const struct node *n, const struct guest *g
 	vec_free(&rules);
 	vec_free(&there);
 	return room;
+}
+
+bool room_for(const struct model *m, const struct node *n, const struct guest *g)
+{
+	return room_instead(m, n, NULL, g);
 }

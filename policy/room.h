@@ -41,5 +41,7 @@ bool room_counts_overhead(const struct model *m, const struct guest *g, uint32_t
 
 /* Whether @g fits on @n beside what is promised there. */
 bool room_for(const struct model *m, const struct node *n, const struct guest *g);
+/* The same for the definition @g, in place of the guest @but. */
+bool room_instead(const struct model *m, const struct node *n, const struct guest *but, const struct guest *g);
 
 #endif

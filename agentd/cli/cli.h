@@ -20,6 +20,8 @@ enum cli_option {
 	OPT_SOCKET,
 	OPT_HELP,
 	OPT_NOW,
+	OPT_LATER,
+	OPT_DISKS,
 	OPT_YES,
 	OPT_NO_WAIT,
 	OPT_ON,

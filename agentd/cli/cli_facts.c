@@ -31,7 +31,7 @@ static void warn_of_sizes(struct cli *cli, const char *what, const json_t *facts
 	for (size_t i = 0; i < ARRAY_SIZE(sizes); i++)
 		if (strspn(cli_str(facts, sizes[i]), "0123456789"))
 			cli_error(cli, 0, "%s is only a fact for rules, and does not change what %s has: %s", sizes[i], cli->args[0],
-				  strcmp(what, "node") ? "for that see: domus guest define" : "for that see overcommit in domus-rules(5)");
+				  strcmp(what, "node") ? "for that see: domus guest set --help" : "for that see overcommit in domus-rules(5)");
 }
 
 int facts_set(struct cli *cli, const char *what)

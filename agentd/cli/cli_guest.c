@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest: orders about guests, followed until they are carried out. */
-#include "definition.h"
+#include "change.h"
 #include "facts.h"
 #include "follow.h"
 #include "guest_verbs.h"
@@ -179,6 +179,37 @@ static int run_stop(struct cli *cli)
 		json_pack("{s:s, s:b}", "name", cli->args[0], "now", (int)cli_flag(cli, OPT_NOW)));
 }
 
+/* The time that it took to stop says nothing about whether it finds a place. */
+static enum verdict rebooted_look(struct follow *f, const struct reply *r, struct buf *text)
+{
+	struct follow since_stop = *f;
+
+	since_stop.began_us = cli_int(r->result, "since_us");
+	return running_look(&since_stop, r, text);
+}
+
+static int run_reboot(struct cli *cli)
+{
+	static const struct wish wish = { METHOD_GUEST_REBOOT, rebooted_look, "runs again", true };
+
+	return order_wish(cli, cli->args[0], &wish, json_pack("{s:s, s:b}", "name", cli->args[0], "now", (int)cli_flag(cli, OPT_NOW)));
+}
+
+static enum verdict reset_look(struct follow *f, const struct reply *r, struct buf *text)
+{
+	if ((uint64_t)cli_int(r->result, "operation") == f->since)
+		return FOLLOW_ON;
+	buf_str(text, cli_str(r->result, "change_failed"));
+	return text->len ? FOLLOW_FAILED : FOLLOW_DONE;
+}
+
+static int run_reset(struct cli *cli)
+{
+	static const struct wish wish = { METHOD_GUEST_RESET, reset_look, "was reset", false };
+
+	return order_wish(cli, cli->args[0], &wish, json_pack("{s:s}", "name", cli->args[0]));
+}
+
 static int run_pause(struct cli *cli)
 {
 	static const struct wish wish = { METHOD_GUEST_PAUSE, paused_look, "is paused", false };
@@ -256,15 +287,32 @@ static int run_manage(struct cli *cli)
 	return cli_order(cli, METHOD_GUEST_MANAGE, json_pack("{s:s, s:s}", "name", cli->args[0], "manager", cli->args[1]), done);
 }
 
-static int run_set(struct cli *cli)
+static int run_rename(struct cli *cli)
+{
+	char done[256];
+
+	snprintf(done, sizeof(done), "%s is called %s now; its volumes keep their names", cli->args[0], cli->args[1]);
+	return cli_order(cli, METHOD_GUEST_RENAME, cli_forced(cli, json_pack("{s:s, s:s}", "name", cli->args[0], "to", cli->args[1])), done);
+}
+
+static int run_fact(struct cli *cli)
 {
 	return facts_set(cli, "guest");
 }
 
+#define CHANGES (OPT(LATER) | OPT(FORCE))
 const struct cli_verb cli_guest_verbs[] = {
 	{ "list", "", 0, 0, OPT(CURRENT), "all guests", guest_list, 0 },
 	{ "show", "GUEST", 1, 1, OPT(CURRENT), "one guest", guest_show, 0 },
-	{ "set", "GUEST NAME=VALUE...", 2, -1, 0, "facts that rules know it by; NAME= takes one away", run_set, 0 },
+	{ "set", "GUEST NAME=VALUE...", 2, -1, CHANGES, "change it: memory=2G vcpus=4 ... (man 5 domus-guest)", guest_set, 0 },
+	{ "fact", "GUEST NAME=VALUE...", 2, -1, 0, "facts that rules know it by; NAME= takes one away", run_fact, 0 },
+	{ "disk", "add|remove|set GUEST SIZE|VOLUME|DISK [KEY=VALUE...]", 2, -1, CHANGES | OPT(FORMAT) | OPT(SPARSE), "its disks: add web1 10G, set web1 disk1 iops=500", guest_disk, 0 },
+	{ "nic", "add|remove|set GUEST BRIDGE|CARD [KEY=VALUE...]", 2, -1, CHANGES, "its network cards: add web1 br0, set web1 net0 vlan=10", guest_nic, 0 },
+	{ "media", "GUEST insert VOLUME|eject [DRIVE]", 2, 4, CHANGES, "the ISO in its CD drive", guest_media, 0 },
+	{ "edit", "GUEST [FILE|-]", 1, 2, CHANGES, "change its definition in your editor, or to that in FILE", guest_edit, 0 },
+	{ "rename", "GUEST NEW", 2, 2, OPT(FORCE), "give a stopped guest another name", run_rename, 0 },
+	{ "clone", "GUEST NEW [KEY=VALUE...]", 2, -1, OPT(THIN) | OPT(SNAPSHOT), "a copy of a stopped guest, with an identity of its own", guest_clone, 0 },
+	{ "delete", "GUEST...", 1, CLI_GUESTS, OPT(DISKS) | OPT(YES) | OPT(FORCE), "undefine it; with --disks its data goes too", guest_delete, 0 },
 	{ "define", "FILE|-", 1, 1, OPT(FORCE),
 	  "make a guest of a specification, or change one that is stopped", run_define, 0 },
 	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "define and start", run_create, 0 },
@@ -275,6 +323,8 @@ const struct cli_verb cli_guest_verbs[] = {
 	  run_stop, 0 },
 	{ "shutdown", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "the same as stop", run_stop, 0 },
 	{ "destroy", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "the same as stop --now", run_stop, OPT(NOW) },
+	{ "reboot", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(NOW), "stop it and start it, with the changes that wait", run_reboot, 0 },
+	{ "reset", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "press its reset button", run_reset, 0 },
 	{ "pause", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it stand still where it is", run_pause, 0 },
 	{ "resume", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it go on", run_resume, 0 },
 	{ "migrate", "GUEST [NODE]", 1, 2, OPT(NO_WAIT) | OPT(FORCE), "move it while it runs", guest_migrate,

@@ -2,6 +2,8 @@
  * Definitions on their way to the agent. */
 #include "definition.h"
 
+#include "change.h"
+
 #include "base/saved.h"
 #include "hypervisor/spec_place.h"
 
@@ -83,5 +85,7 @@ int definition_send(struct cli *cli, const char *text, size_t len, struct reply 
 		code = definition_make_state(cli, spec, &made);
 	if (code == 0)
 		code = cli_call(cli, METHOD_GUEST_DEFINE, json_incref(params), ret);
+	if (code == 0)
+		machine_warn(cli, ret->result);
 	return made_end(cli, &made, code);
 }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest list and show. */
+#include "change.h"
 #include "facts.h"
 #include "guest_verbs.h"
 #include "show.h"
@@ -89,6 +90,7 @@ static void show(struct cli *cli, const struct reply *r)
 	show_linef(cli, "vcpus", "%" PRId64, cli_int(g, "vcpus"));
 	facts_show(cli, json_object_get(g, "facts"));
 	show_line(cli, "uuid", cli_str(g, "uuid"));
+	machine_show(cli, g);
 	show_volumes(cli, json_object_get(g, "volumes"));
 	show_domain(cli, json_object_get(g, "domain"));
 	show_last_move(cli, json_object_get(g, "last_move"), r->now_us);

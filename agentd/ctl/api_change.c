@@ -33,6 +33,7 @@ void api_volume_clone(void *ctx, struct call *call)
 		STRCPY(c.text, call->params.from_pool);
 	STRCPY(c.at, call->params.snapshot);
 	c.ok = call->params.thin;
+	c.freezes = call->params.force;
 	if (api_volume_name_ok(ctx, call, c.pool, c.name))
 		api_order(ctx, call, &c);
 }

@@ -28,9 +28,9 @@ static int add(void *ctx, const char *name, const char *value, struct err *ret_e
 		return r;
 	if (*value && !c->node && strcmp(name, "name") != 0 && spec_has_key(name))
 		return err_set(ret_err, -EINVAL,
-			       "%s is a key of the definition, which no fact changes: stop %s, "
-			       "change the key in its file, then: domus guest define FILE",
-			       name, c->name);
+			       "%s is a key of the definition, which no fact changes: see: domus "
+			       "guest set %s %s=VALUE",
+			       name, c->name, name);
 	return fact_set(*value ? &c->facts : &c->unset, &f, ret_err);
 }
 

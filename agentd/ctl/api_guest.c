@@ -3,133 +3,10 @@
 #include "api_priv.h"
 
 #include "base/mem.h"
-#include "hypervisor/spec.h"
 #include "policy/apply.h"
-#include "policy/lookup.h"
-#include "policy/nic.h"
 
 #include <stdlib.h>
 #include <string.h>
-
-static const enum after after_of_spec[SPEC_AFTER_MAX] = {
-	[SPEC_AFTER_STOP] = AFTER_STOP,
-	[SPEC_AFTER_RESTART] = AFTER_RESTART,
-};
-
-/* The guest's record as its specification wants it. */
-static struct guest *guest_of_spec(const struct guest_spec *spec)
-{
-	_cleanup_(buf_free) struct buf text = { 0 };
-	struct guest *g = mem_new(struct guest);
-	const struct spec_resource *r;
-	const struct spec_disk *d;
-
-	STRCPY(g->name, spec->name);
-	g->uuid = spec->uuid;
-	g->memory_mib = spec->memory_mib;
-	g->vcpus = spec->vcpus;
-	g->on_poweroff = after_of_spec[spec->on_poweroff];
-	g->on_reboot = after_of_spec[spec->on_reboot];
-	g->on_crash = after_of_spec[spec->on_crash];
-	g->stop_timeout_s = spec->stop_timeout_s;
-	g->restart_max = spec->restart_max;
-	g->restart_window_s = spec->restart_window_s;
-	g->guest_agent = spec->guest_agent;
-	vec_each(d, &spec->disks) {
-		struct guest_volume *v = vec_add(&g->volumes);
-
-		STRCPY(v->pool, d->pool);
-		STRCPY(v->name, d->volume);
-		v->readonly = d->readonly;
-	}
-	vec_each(r, &spec->resources) {
-		struct need *need = vec_add(&g->needs);
-
-		STRCPY(need->name, r->name);
-		need->amount = r->amount;
-	}
-	spec_print(spec, &text);
-	g->spec = buf_take(&text);
-	return g;
-}
-
-/*
- * A guest keeps its uuid for life: given anew it must be the same, left out it is the one that it
- * has, and a new guest's is random. Two guests never have the same.
- */
-static int settle_uuid(struct api *api, struct guest_spec *spec, struct err *ret_err)
-{
-	const struct model *m = engine_model(api->engine);
-	const struct guest *old = model_guest(m, spec->name), *g;
-
-	if (id_is_none(&spec->uuid))
-		spec->uuid = old ? old->uuid : id_random(&api->env);
-	if (old && !id_equal(&old->uuid, &spec->uuid))
-		return err_set(ret_err, -EINVAL,
-			       "%s: a guest's uuid cannot be changed: leave \"uuid\" out",
-			       spec->name);
-	g = lookup_uuid(m, &spec->uuid, spec->name);
-	if (g)
-		return err_set(ret_err, -EEXIST, "%s: its uuid is that of %s: give another",
-			       spec->name, g->name);
-	return 0;
-}
-
-/* FNV-1a; never 0. It only has to tell a few files of one guest apart. */
-static uint32_t sum_of(const char *text)
-{
-	uint32_t sum = 2166136261u;
-
-	for (; *text; text++)
-		sum = (sum ^ (uint8_t)*text) * 16777619u;
-	return sum ? sum : 1;
-}
-
-static void order_define(void *ctx, struct call *call, enum command_kind kind)
-{
-	_cleanup_(mem_freep) char *text = params_text(call->params.spec);
-	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
-	struct api *api = ctx;
-	struct err err = { 0 };
-	struct command c;
-
-	if (spec_parse(text, strlen(text), &spec, &err) < 0) {
-		call_fail(call, REPLY_BAD_REQUEST, "%s", err.text);
-		return;
-	}
-	/* QEMU reads them as root, and shows them to the guest. */
-	if (spec->kernel && call->peer.role < ROLE_ROOT) {
-		call_fail(call, REPLY_DENIED, "%s: only root may give a guest a \"kernel\" and an \"initrd\" of this host", spec->name);
-		return;
-	}
-	if (settle_uuid(api, spec, &err) < 0) {
-		call_fail_err(call, &err);
-		return;
-	}
-	spec_complete(spec);
-	STRCPY(call->params.name, spec->name);
-	c = api_command(api, call, kind);
-	c.ok = call->params.force;
-	c.sum = engine_model(api->engine)->level >= 5 ? sum_of(text) : 0;
-	c.guest = guest_of_spec(spec);
-	/* Apply checks this too, but only from level 5 on. */
-	if (nic_check(engine_model(api->engine), c.guest, &err) < 0) {
-		command_free(&c);
-		call_fail_err(call, &err);
-		return;
-	}
-	api_order(api, call, &c);
-}
-
-void api_guest_define(void *ctx, struct call *call)
-{
-	order_define(ctx, call, CMD_GUEST_DEFINE);
-}
-
-void api_resource_define(void *ctx, struct call *call)
-{
-	order_define(ctx, call, CMD_RESOURCE_DEFINE);
-}
 
 void api_guest_undefine(void *ctx, struct call *call)
 {
@@ -225,6 +102,24 @@ void api_guest_migrate(void *ctx, struct call *call)
 
 	c.ok = call->params.force;
 	if (api_guest(ctx, call) && wanted_node(ctx, call, &c.node))
+		api_order(ctx, call, &c);
+}
+
+void api_guest_reboot(void *ctx, struct call *call)
+{
+	struct command c = api_command(ctx, call, CMD_GUEST_REBOOT);
+
+	c.stop_now = call->params.now;
+	if (api_guest(ctx, call))
+		api_order(ctx, call, &c);
+}
+
+void api_guest_reset(void *ctx, struct call *call)
+{
+	struct command c = api_command(ctx, call, CMD_GUEST_RESET);
+
+	c.ok = call->params.force;
+	if (api_guest(ctx, call))
 		api_order(ctx, call, &c);
 }
 

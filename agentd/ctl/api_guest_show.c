@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that show guests. */
 #include "api_priv.h"
+#include "definitions.h"
 #include "policy/planner.h"
 #include "policy/room.h"
 
@@ -78,7 +79,8 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 
 	jsonw_kv_str(j, "desired", desired_text(g->desired));
 	jsonw_kv_i64(j, "drains_again_us", ha_drains_again(g) ? g->move_retry_us : 0);
-	jsonw_kv_u64(j, "memory_mib", g->memory_mib);
+	jsonw_kv_u64(j, "memory_max_mib", g->memory_mib);
+	jsonw_kv_u64(j, "memory_mib", g->balloon_mib ?: g->memory_mib);
 	jsonw_kv_u64(j, "memory_qemu_mib", room_overhead(m, g));
 	jsonw_key(j, "move");
 	move_json(api, g, j);
@@ -196,6 +198,19 @@ static void company_json(const struct model *m, const struct guest *g, struct js
 	vec_free(&all);
 }
 
+static void machine_json(const struct model *m, const struct guest *g, struct jsonw *j)
+{
+	jsonw_kv_bool(j, "changeable", m->level >= 6);
+	jsonw_kv_bool(j, "changing", g->change.now != NULL);
+	jsonw_kv_str(j, "change_failed", g->change.failed[0] ? g->change.failed : NULL);
+	jsonw_kv_str(j, "default_cpu", g->cpu[0] ? g->cpu : "Nehalem");
+	definition_lacking_json(m, g, j);
+	jsonw_kv_u64(j, "layout", g->layout ?: g->owner.node != 0);
+	jsonw_kv_str(j, "next_default_cpu", (g->next ?: g)->cpu[0] ? (g->next ?: g)->cpu : "Nehalem");
+	jsonw_key(j, "next_spec");
+	jsonw_raw(j, g->next ? g->next->spec : "null");
+}
+
 void api_guest_show(void *ctx, struct call *call)
 {
 	struct api *api = ctx;
@@ -217,6 +232,7 @@ void api_guest_show(void *ctx, struct call *call)
 	api_node_json(j, "home", m, g->home);
 	jsonw_key(j, "last_move");
 	last_move_json(m, &g->last_move, j);
+	machine_json(m, g, j);
 	jsonw_kv_u64(j, "operation", g->operation);
 	api_reasons_json(j, m, g);
 	jsonw_kv_u64(j, "revision", g->revision);

@@ -31,7 +31,7 @@ struct params {
 	char guest[PARAMS_NAME_MAX], snapshot[PARAMS_NAME_MAX], from[PARAMS_NAME_MAX], from_pool[PARAMS_NAME_MAX], to[PARAMS_NAME_MAX];
 	char format[8], wipe[16], sha256[65];
 	uint64_t size, after, index, max, timeout_ms, at, as_of;
-	bool force, now, stop, power_on, state, dry_run, arbiter, sparse, shared, thin, brief;
+	bool force, later, now, stop, power_on, state, dry_run, arbiter, sparse, shared, thin, brief;
 	struct json_t *spec, *text, *data, *facts, *params;	/* borrowed from the request */
 };
 

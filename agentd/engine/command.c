@@ -44,6 +44,9 @@ static const struct field read_rows[] = {
 };
 static const struct record_type read_record = RECORD(command_read, read_rows);
 
+static const struct field offered_rows[] = { LIST(1, command, offers, MODEL_OFFERS_MAX, offer_record) };
+static const struct record_type offered = RECORD(command, offered_rows);
+
 static void list_out(const struct record_type *of, const char *key, const void *owner, struct buf *out)
 {
 	struct old_list list;
@@ -113,6 +116,8 @@ void command_out(const struct command *c, struct buf *out)
 	}
 	if (c->kind == CMD_POLICY_SET)
 		wire_put_str(out, c->policy);
+	if (c->kind == CMD_REPORT_OFFERS)
+		record_out(&offered, c, out);
 }
 
 static bool reads_in(struct command *c, struct wire *w)
@@ -141,8 +146,10 @@ static bool body_in(struct command *c, struct wire *w)
 	if (!reads_in(c, w) || !record_in(&command_record, c, w) || !list_in(&command_lists, "params", c, w))
 		return false;
 	guest = wire_u8(w);
-	if (guest > GUEST_RECORD || (guest != NO_GUEST) != (c->kind == CMD_GUEST_DEFINE || c->kind == CMD_RESOURCE_DEFINE))
+	if (guest > GUEST_RECORD || (guest != NO_GUEST) != command_names(c->kind, "guest"))
 		return false;
+	if (c->kind == CMD_REPORT_OFFERS)
+		return record_in(&offered, c, w);
 	if (c->kind == CMD_FACTS_SET)
 		return list_in(&command_lists, "facts", c, w) && list_in(&command_lists, "unset", c, w);
 	if (c->kind == CMD_POLICY_SET)

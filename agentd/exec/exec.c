@@ -14,6 +14,8 @@ static void (*const steps[OP_KIND_MAX])(struct job *) = {
 	[OP_KILL] = step_kill,
 	[OP_PAUSE] = step_pause,
 	[OP_RESUME] = step_resume,
+	[OP_CHANGE] = step_change,
+	[OP_RESET] = step_reset,
 	[OP_PREPARE_IN] = step_prepare_in,
 	[OP_SEND] = step_send,
 	[OP_ACTIVATE] = step_activate,
@@ -53,14 +55,13 @@ bool exec_is_me(const struct exec *x, const struct owner *o)
 static void job_free(void *p)
 {
 	struct job *j = p;
-	char **path;
 
 	env_cancel(&j->x->conf.env, &j->timer);
 	if (j->fence)
 		fence_cancel(j->fence);
 	spec_free(j->spec);
-	vec_each(path, &j->paths)
-		free(*path);
+	spec_free(j->from);
+	job_forget_paths(j);
 	vec_free(&j->paths);
 	for (size_t i = 0; i < SPEC_DRIVES_MAX; i++)
 		free(j->places[i]);
@@ -100,7 +101,7 @@ static bool has_leaving(const struct job *next)
 	struct job *const *j;
 
 	vec_each(j, &next->x->leaving)
-		if (!strcmp((*j)->op.guest, next->op.guest) && !(ends && (*j)->with_guest))
+		if (!strcmp((*j)->op.guest, next->op.guest) && !(ends && ((*j)->with_guest || (*j)->op.kind == OP_CHANGE)))
 			return true;
 	return false;
 }
@@ -120,6 +121,8 @@ void job_step(struct job *j)
 	if (j->busy || j->done || j->dropped)
 		return;
 	if (j->op.guest[0] && (has_leaving(j) || volumes_leave(j->x, j->op.guest)))
+		return;
+	if (j->op.guest[0] && !strcmp(j->op.guest, j->x->mending) && j->op.kind != OP_KILL)
 		return;
 	steps[j->op.kind](j);
 }
@@ -325,6 +328,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	step_all(x);
 	space_watch(x);
 	watch_pools(x);
+	offers_watch(x);
 	devices_watch(x);
 	devices_confirm(x);
 	marks_follow(x);
@@ -389,6 +393,7 @@ void exec_free(struct exec *x)
 		release_free(x->releases.v[--x->releases.n]);
 	vec_free(&x->releases);
 	env_cancel(&x->conf.env, &x->remap);
+	env_cancel(&x->conf.env, &x->offers_timer);
 	space_free(x);
 	devices_free(x);
 	node_down_free(x);

@@ -27,6 +27,7 @@ struct local {
 	bool room_failed;		/* the last time there was none */
 	/* of a migration's target: whether its disks are seen as the source has left them */
 	enum { FOLLOWS_NOT, FOLLOWS_SOON, FOLLOWS } follows;
+	struct mono mend_next;		/* before that no ejected device is plugged in again */
 	bool tickets_known;
 	tickets tickets;
 	enum access_mode asked_mode;	/* the last one asked of storage for them; ACCESS_MODE_INVALID: ask */
@@ -57,6 +58,9 @@ struct job {
 	tickets tickets;
 	struct env_timer *timer;
 	struct fence_job *fence;
+	/* of a change: */
+	struct guest_spec *from;	/* @spec is where it goes */
+	char refusal[ERR_TEXT_MAX];	/* not empty: it is being taken back, for this reason */
 	/* of volumes: */
 	size_t parts;			/* so many calls of the storage are through */
 	bool with_guest;		/* its process has them open here */
@@ -112,6 +116,9 @@ struct exec {
 	struct env_timer *down_timer;
 	struct map *taken_down;		/* guest -> uint64_t *: epoch of a process that ended by that */
 	struct map *ended;		/* guest -> uint64_t *: epoch whose end was reported */
+	char mending[MODEL_NAME_MAX];	/* the guest whose ejected devices are being plugged in; its jobs wait */
+	struct env_timer *offers_timer;
+	int64_t offers_wait_us;
 	struct map *locks;		/* pool -> struct lock */
 };
 
@@ -141,6 +148,7 @@ void volumes_release_strange(struct exec *x);	/* all that no process here can ha
 struct ticket volumes_ticket(const struct exec *x, const char *pool, const char *name, uint64_t epoch, enum access_mode mode);
 bool volumes_is_shared(const struct exec *x, const struct ticket *t);
 void volumes_tickets(const struct exec *x, const char *guest, uint64_t epoch, tickets *ret);
+void volumes_hand_over(tickets *from, struct local *l);	/* they are given back with the process from now on */
 bool volumes_is_read(const struct exec *x, const struct volume *v);	/* by a guest of this node that has it, or a thin copy of it */
 bool volumes_leave(const struct exec *x, const char *guest);	/* some are being unmapped */
 /* Maps all that a process has in another mode of its own epoch; tries until it is so or another mode is asked for. */
@@ -236,7 +244,30 @@ void volume_job_give_up(struct job *j);		/* what it waits for ends soon, if that
 /* A guest's process is gone: its volumes are to be free soon. What is given up is begun anew without it. */
 void volume_jobs_give_up(struct exec *x, const char *guest);
 
+/* op_change.c */
+void step_change(struct job *j);
+void step_reset(struct job *j);
+void change_mend(struct exec *x, const struct guest *g, struct local *l);	/* plugs in what the guest has ejected */
+
+/* offers.c */
+void offers_watch(struct exec *x);		/* from now on, if it does not yet */
+
 /* op_create.c */
+/* False: the job has failed. */
+bool job_parse(struct job *j, const struct guest *definition, struct guest_spec **ret_spec);
+/* Maps the next volume of j->spec, and adds to j->tickets. False when all are mapped. */
+bool job_map_next(struct job *j, enum access_mode mode);
+void job_forget_paths(struct job *j);
+/* What the driver is told of a guest. @args points into the rest, and to what machine_describe was given. */
+struct machine {
+	struct domain_args args;
+	const char *formats[SPEC_DRIVES_MAX];
+	bool shared[SPEC_DRIVES_MAX];
+};
+void machine_describe(const struct exec *x, const struct guest *g, const struct guest_spec *spec, char *const *paths, struct machine *ret);
+/* The slot of the drive in which @g has that volume; -1: none. */
+int machine_slot(const struct guest *g, const char *pool, const char *volume);
+
 void job_release_volumes(struct job *j);	/* what was mapped for a process that never came to be */
 /* Gives back what this node has mapped for a guest without a process, whichever job mapped it. True once all of it is free. */
 bool job_free_volumes(struct job *j);

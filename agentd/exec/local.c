@@ -380,6 +380,7 @@ static void reconcile_local(struct exec *x, struct local *l)
 		room_look(x, l);
 		compare_state(x, g, l);
 		compare_ready(x, g, l);
+		change_mend(x, g, l);
 	}
 }
 

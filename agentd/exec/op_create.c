@@ -10,17 +10,24 @@
 #define LOCKED_US (2 * US_PER_S)  /* a locked disk is tried again */
 #define TELL_US	  (20 * US_PER_S) /* well before the start is overdue (ha_conf.start_deadline_us) */
 
-static bool read_spec(struct job *j, const struct guest *g)
+bool job_parse(struct job *j, const struct guest *definition, struct guest_spec **ret_spec)
 {
 	struct err err;
 
-	if (j->spec)
-		return true;
-	if (spec_parse(g->spec, strlen(g->spec), &j->spec, &err) < 0) {
+	if (spec_parse(definition->spec, strlen(definition->spec), ret_spec, &err) < 0) {
 		job_fail(j, err.text);
 		return false;
 	}
-	spec_complete(j->spec);
+	spec_complete(*ret_spec);
+	return true;
+}
+
+static bool read_spec(struct job *j, const struct guest *g)
+{
+	if (j->spec)
+		return true;
+	if (!job_parse(j, g, &j->spec))
+		return false;
 	return true;
 }
 
@@ -33,17 +40,15 @@ static void mapped(void *job, const struct err *err, const char *path)
 	job_called(j, err);
 }
 
-/* The next volume that is not yet mapped; false when all are. */
-static bool map_next_volume(struct job *j, enum access_mode mode)
+bool job_map_next(struct job *j, enum access_mode mode)
 {
-	const struct spec_disk *disk;
+	const struct spec_disk *disk = spec_volume(j->spec, j->paths.n);
 	struct ticket t;
 	struct err err;
 	int rc;
 
-	if (j->paths.n == j->spec->disks.n)
+	if (!disk)
 		return false;
-	disk = &j->spec->disks.v[j->paths.n];
 	t = volumes_ticket(j->x, disk->pool, disk->volume, j->op.epoch, mode);
 	rc = storage_map(j->x->conf.storage, &t, mapped, j, &err);
 	if (rc == -EBUSY)
@@ -53,12 +58,38 @@ static bool map_next_volume(struct job *j, enum access_mode mode)
 	return true;
 }
 
-/* As it was made: what a guest has written to a raw disk must never be taken for another format's header. */
-static const char *format_of(const struct job *j, const struct spec_disk *disk)
+void job_forget_paths(struct job *j)
 {
-	const struct volume *v = model_volume(j->x->conf.model, disk->pool, disk->volume);
+	while (j->paths.n)
+		free(j->paths.v[--j->paths.n]);
+}
 
-	return v && v->format[0] ? v->format : "raw";
+/* A format is as the volume was made: what a guest has written to a raw disk must never be taken for another format's header. */
+void machine_describe(const struct exec *x, const struct guest *g, const struct guest_spec *spec, char *const *paths, struct machine *ret)
+{
+	const struct spec_disk *drive;
+
+	ret->args = (struct domain_args){
+		.spec = spec, .layout = g->layout, .cpu = g->cpu[0] ? g->cpu : NULL,
+		.disk_paths = (const char *const *)paths, .disk_formats = ret->formats, .disk_shared = ret->shared,
+	};
+	for (size_t i = 0; (drive = spec_volume(spec, i)); i++) {
+		const struct volume *v = model_volume(x->conf.model, drive->pool, drive->volume);
+
+		ret->formats[i] = v && v->format[0] ? v->format : "raw";
+		ret->shared[i] = v && v->shared;
+	}
+}
+
+int machine_slot(const struct guest *g, const char *pool, const char *volume)
+{
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	const struct spec_disk *drive;
+
+	if (!g || spec_parse(g->spec, strlen(g->spec), &spec, NULL) < 0)
+		return -1;
+	drive = spec_drive_with(spec, pool, volume);
+	return drive ? (int)drive->at.slot : -1;
 }
 
 /* For people, and so that the start is not overdue meanwhile: the node is not to blame. */
@@ -80,7 +111,6 @@ static void tell_locked(struct job *j, const char *why)
 static void started(void *job, const struct err *err)
 {
 	struct job *j = job;
-	char **path;
 
 	if (err->code != -EBUSY || j->dropped) {
 		job_called(job, err);
@@ -88,9 +118,7 @@ static void started(void *job, const struct err *err)
 	}
 	tell_locked(j, err->text);
 	j->created = false;
-	vec_each(path, &j->paths)
-		free(*path);
-	vec_clear(&j->paths);
+	job_forget_paths(j);
 	job_wait_for(j, LOCKED_US);
 }
 
@@ -98,32 +126,25 @@ static void create(struct job *j, enum access_mode mode, bool incoming)
 {
 	const struct driver_ops *ops = j->x->conf.driver.ops;
 	struct exec *x = j->x;
-	const char *formats[SPEC_DRIVES_MAX];
 	const struct guest *g = model_guest(x->conf.model, j->op.guest);
-	bool shared[SPEC_DRIVES_MAX];
 	struct hosts hosts = { 0 };
-	struct domain_args args = {
-		.spec = j->spec, .epoch = j->op.epoch, .disk_paths = (const char *const *)j->paths.v, .disk_formats = formats,
-		.disk_shared = shared,
-		.listen_hosts = &hosts,
-	};
+	struct machine machine;
 	struct domain *d = NULL;
 	struct local *l;
 	struct err err = { 0 };
 	int rc;
 
-	for (size_t i = 0; i < j->spec->disks.n; i++) {
-		formats[i] = format_of(j, &j->spec->disks.v[i]);
-		shared[i] = volumes_is_shared(x, &j->tickets.v[i]);
-	}
-	if (incoming && g)
+	machine_describe(x, g, j->spec, j->paths.v, &machine);
+	machine.args.epoch = j->op.epoch;
+	machine.args.listen_hosts = &hosts;
+	if (incoming)
 		move_hosts(x, g, &hosts);
 	if (incoming && !hosts.n) {
 		job_fail(j, "this node's address is not known to corosync");
 		return;
 	}
-	rc = incoming ? ops->prepare_in(x->conf.driver.drv, &args, job_called, j, &d, &err)
-		      : ops->create(x->conf.driver.drv, &args, started, j, &d, &err);
+	rc = incoming ? ops->prepare_in(x->conf.driver.drv, &machine.args, job_called, j, &d, &err)
+		      : ops->create(x->conf.driver.drv, &machine.args, started, j, &d, &err);
 	if (!job_begin(j, rc, &err))
 		return;
 	j->created = true;
@@ -176,7 +197,7 @@ bool job_make_process(struct job *j, enum access_mode mode, bool incoming)
 	}
 	if (!l && j->created && !j->failure[0])
 		job_fail(j, "its process ended at once");
-	if (!l && !j->created && !j->failure[0] && exec_may_run(j->x) && read_spec(j, g) && !map_next_volume(j, mode) && !j->failure[0])
+	if (!l && !j->created && !j->failure[0] && exec_may_run(j->x) && read_spec(j, g) && !job_map_next(j, mode) && !j->failure[0])
 		create(j, mode, incoming);
 	if (j->busy)
 		return false;

@@ -118,15 +118,9 @@ static const struct volume *volume_after(const struct job *j, size_t skip)
 	return NULL;
 }
 
-/* Its place among the guest's disks; -1: it is none of them. */
 static int disk_of(const struct job *j, const struct volume *v)
 {
-	const struct guest *g = model_guest(j->x->conf.model, j->op.guest);
-
-	for (size_t i = 0; g && i < g->volumes.n; i++)
-		if (!strcmp(g->volumes.v[i].pool, v->pool) && !strcmp(g->volumes.v[i].name, v->name))
-			return (int)i;
-	return -1;
+	return machine_slot(model_guest(j->x->conf.model, j->op.guest), v->pool, v->name);
 }
 
 static bool has_places(const struct job *j)

@@ -115,9 +115,11 @@ static void grown(void *ctx, const struct err *err)
 /* What the storage has to do for this disk; false: nothing. */
 static bool describe(const struct growth *g, const struct volume *v, const struct domain_info *info, struct storage_work *w)
 {
-	if (!v || (g->follows ? !v->format[0] : !info->fills[g->disk]))
+	int slot = v ? machine_slot(model_guest(g->x->conf.model, g->guest), v->pool, v->name) : -1;
+
+	if (slot < 0 || (g->follows ? !v->format[0] : !info->fills[slot]))
 		return false;
-	*w = (struct storage_work){ .op = STORAGE_ROOM, .in_use = true, .size = g->follows ? 0 : info->fills[g->disk] };
+	*w = (struct storage_work){ .op = STORAGE_ROOM, .in_use = true, .size = g->follows ? 0 : info->fills[slot] };
 	STRCPY(w->volume, v->name);
 	return true;
 }

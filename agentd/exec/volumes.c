@@ -64,11 +64,11 @@ static void unmapped(void *ctx, const struct err *err)
 	release_next(r);
 }
 
-static bool is_mapped_for(const struct job *j, const struct ticket *t)
+static bool is_among(const tickets *list, const struct ticket *t)
 {
 	const struct ticket *has;
 
-	vec_each(has, &j->tickets)
+	vec_each(has, list)
 		if (!strcmp(has->pool, t->pool) && !strcmp(has->volume, t->volume))
 			return true;
 	return false;
@@ -87,14 +87,14 @@ static bool is_shared_here(const struct exec *x, const struct ticket *t)
 	while ((l = map_next(x->locals, &locals))) {
 		const struct guest *g = model_guest(x->conf.model, l->guest);
 
-		if (g && guest_has_volume(g, t->pool, t->volume))
+		if (l->tickets_known ? is_among(&l->tickets, t) : g && guest_holds_volume(g, t->pool, t->volume))
 			return true;
 	}
 	while ((j = map_next(x->jobs, &jobs)))
-		if (is_mapped_for(j, t))
+		if (is_among(&j->tickets, t))
 			return true;
 	vec_each(leaving, &x->leaving)
-		if (is_mapped_for(*leaving, t))
+		if (is_among(&(*leaving)->tickets, t))
 			return true;
 	return false;
 }
@@ -150,6 +150,8 @@ struct ticket volumes_ticket(const struct exec *x, const char *pool, const char 
 	const struct volume *v = model_volume(x->conf.model, pool, name);
 	struct ticket t = { .node = x->node, .epoch = epoch, .mode = mode };
 
+	if (v && v->plugged > epoch)
+		t.epoch = v->plugged;
 	if (v && v->shared) {
 		t.epoch = v->shared;
 		t.mode = ACCESS_SHARED;
@@ -170,6 +172,19 @@ void volumes_tickets(const struct exec *x, const char *guest, uint64_t epoch, ti
 		return;
 	vec_each(v, &g->volumes)
 		vec_push(ret, volumes_ticket(x, v->pool, v->name, epoch, ACCESS_PRIVATE));
+	if (!g->change.now)
+		return;
+	vec_each(v, &g->change.now->volumes)
+		if (!guest_has_volume(g, v->pool, v->name))
+			vec_push(ret, volumes_ticket(x, v->pool, v->name, epoch, ACCESS_PRIVATE));
+}
+
+void volumes_hand_over(tickets *from, struct local *l)
+{
+	for (size_t i = 0; i < from->n; i++)
+		if (!is_among(&l->tickets, &from->v[i]))
+			vec_push(&l->tickets, from->v[i]);
+	vec_clear(from);
 }
 
 void volumes_release_known(struct exec *x, const char *guest, uint64_t epoch, released_fn *done, const struct ending *end)

@@ -115,9 +115,10 @@ METHOD(VOLUME_RESIZE, volume_resize, "volume.resize", OPERATE, "to that many byt
 METHOD(VOLUME_RENAME, volume_rename, "volume.rename", OPERATE, "gives it another name", POOL,
        NEEDS(NAME, name), NEEDS(NAME, to))
 METHOD(VOLUME_CLONE, volume_clone, "volume.clone", OPERATE,
-       "name: of the copy; without from_pool both are of one pool", POOL, NEEDS(NAME, name),
-       NEEDS(NAME, from), MAY(NAME, from_pool), MAY(NAME, snapshot), MAY(NAME, format),
-       MAY(BOOL, thin))
+       "name: of the copy; without from_pool both are of one pool. force: a thin copy of a stopped "
+       "guest's disk, after which that guest cannot start",
+       POOL, NEEDS(NAME, name), NEEDS(NAME, from), MAY(NAME, from_pool), MAY(NAME, snapshot),
+       MAY(NAME, format), MAY(BOOL, thin), MAY(BOOL, force))
 METHOD(VOLUME_CANCEL, volume_cancel, "volume.cancel", OPERATE,
        "gives up a copy, an import or an export that is under way", POOL, NEEDS(NAME, name))
 METHOD(VOLUME_ADOPT, volume_adopt, "volume.adopt", ROOT,
@@ -144,6 +145,8 @@ METHOD(GUEST_LIST, guest_list, "guest.list", READ,
        MAY(BOOL, usage))
 METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
        "GUEST and {home, together:[guest], uuid, revision, spec, epoch, facts, volumes, reasons, "
+       "next_spec, layout, default_cpu, next_default_cpu, lacking:[{node, what}], changing, "
+       "change_failed, "
        "failures, stop_timeout_s, "
        "operation, domain, last_move}, where last_move is null or "
        "{from, to, total_ms, downtime_ms, index, time_us} of the last migration that succeeded",
@@ -151,6 +154,19 @@ METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
 METHOD(GUEST_DEFINE, guest_define, "guest.define", OPERATE,
        "spec: an object as in domus(8), or its text; {index, name}", NEEDS(OBJECT_OR_TEXT, spec),
        MAY(BOOL, force))
+METHOD(GUEST_CHANGE, guest_change, "guest.change", OPERATE,
+       "spec: the whole definition for its next start. A running guest takes at once what it can, "
+       "unless later. "
+       "Refused if the definition is newer than revision. guest.show tells the outcome: changing, "
+       "change_failed",
+       NEEDS(OBJECT_OR_TEXT, spec), MAY_NUMBER_AS("revision", index, 1, INT64_MAX),
+       MAY(BOOL, later), MAY(BOOL, force))
+METHOD(GUEST_RENAME, guest_rename, "guest.rename", OPERATE, "only when it is stopped",
+       NEEDS(NAME, name), NEEDS(NAME, to), MAY(BOOL, force))
+METHOD(GUEST_REBOOT, guest_reboot, "guest.reboot", OPERATE,
+       "a stop and a start; now: without asking the guest", NEEDS(NAME, name), MAY(BOOL, now))
+METHOD(GUEST_RESET, guest_reset, "guest.reset", OPERATE, "presses its reset button",
+       NEEDS(NAME, name), MAY(BOOL, force))
 METHOD(GUEST_UNDEFINE, guest_undefine, "guest.undefine", OPERATE, "only when it is stopped or held",
        NEEDS(NAME, name), MAY(BOOL, force))
 METHOD(GUEST_START, guest_start, "guest.start", OPERATE,

@@ -27,9 +27,13 @@ static int refuse(const struct volume *v, int code, const char *why, struct err 
 
 static const struct guest *runs_with(const struct model *m, const struct volume *v)
 {
-	const struct guest *g = model_volume_user(m, v->pool, v->name);
+	struct map_iter it = { 0 };
+	const struct guest *g;
 
-	return g && g->owner.node ? g : NULL;
+	while ((g = lookup_next_user(m, v->pool, v->name, &it)))
+		if (guest_holds_volume(g, v->pool, v->name))
+			return g;
+	return NULL;
 }
 
 static int check_resize(const struct model *m, const struct volume *v, const struct command *c, struct err *ret_err)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Facts of nodes and guests, set by whoever knows them. */
 #include "apply_priv.h"
+#include "policy/offer.h"
 
 #include <string.h>
 
@@ -78,5 +79,18 @@ int apply_facts_set(struct model *m, const struct command *c, struct err *ret_er
 		model_guest(m, c->name)->revision = m->index;
 	else
 		model_node(m, c->node)->revision = m->index;
+	return 0;
+}
+
+int apply_report_offers(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct node *n = apply_find_node(m, c->node, ret_err);
+
+	if (!n)
+		return -ENOENT;
+	vec_clear(&n->offers);
+	for (size_t i = 0; i < c->offers.n; i++)
+		offer_add(&n->offers, c->offers.v[i].word);
+	n->revision = m->index;
 	return 0;
 }

@@ -35,6 +35,15 @@ static const struct guest *other_user(const struct model *m, const struct guest 
 	return NULL;
 }
 
+/* A guest with thin clones keeps its disks, and does not start. */
+static bool writes(const struct guest *g, const struct guest_volume *v)
+{
+	for (size_t i = 0; g && i < g->volumes.n; i++)
+		if (!strcmp(g->volumes.v[i].pool, v->pool) && !strcmp(g->volumes.v[i].name, v->name))
+			return !g->volumes.v[i].readonly;
+	return false;
+}
+
 static int check_volume(const struct model *m, const struct guest *def, size_t i,
 			struct err *ret_err)
 {
@@ -56,7 +65,7 @@ static int check_volume(const struct model *m, const struct guest *def, size_t i
 			       def->name, v->pool, v->name, volume_state_text(volume->state));
 	if (volume->task && volume->task->kind == OP_VOLUME_RENAME)
 		return err_set(ret_err, -EBUSY, "define %s: volume %s/%s is just being renamed", def->name, v->pool, v->name);
-	if (!v->readonly && model_thin_copy(m, volume))
+	if (!v->readonly && model_thin_copy(m, volume) && !writes(model_guest(m, def->name), v))
 		return err_set(ret_err, -EBUSY, "define %s: volume %s/%s has thin copies, and must not be written: make it readonly",
 			       def->name, v->pool, v->name);
 	if (user && !volume->shared)
@@ -81,6 +90,15 @@ static int check_replaced(const struct guest *old, const struct guest *def, stru
 	return 0;
 }
 
+int definition_check_parts(const struct model *m, const struct guest *def, struct err *ret_err)
+{
+	int rc = 0;
+
+	for (size_t i = 0; rc == 0 && i < def->volumes.n; i++)
+		rc = check_volume(m, def, i, ret_err);
+	return rc == 0 && m->level >= 5 ? nic_check(m, def, ret_err) : rc;
+}
+
 static int check_definition(const struct model *m, const struct guest *def, struct err *ret_err)
 {
 	int rc;
@@ -94,14 +112,10 @@ static int check_definition(const struct model *m, const struct guest *def, stru
 	rc = check_uuid(m, def, ret_err);
 	if (rc == 0)
 		rc = check_replaced(model_guest(m, def->name), def, ret_err);
-	for (size_t i = 0; rc == 0 && i < def->volumes.n; i++)
-		rc = check_volume(m, def, i, ret_err);
-	if (rc == 0 && m->level >= 5)
-		rc = nic_check(m, def, ret_err);
-	return rc;
+	return rc ?: definition_check_parts(m, def, ret_err);
 }
 
-static void take_definition(struct guest *g, const struct guest *def)
+void definition_take(struct guest *g, const struct guest *def)
 {
 	const struct guest_volume *v;
 	const struct need *need;
@@ -124,6 +138,12 @@ static void take_definition(struct guest *g, const struct guest *def)
 	vec_clear(&g->needs);
 	vec_each(need, &def->needs)
 		vec_push(&g->needs, *need);
+	g->spec_level = def->spec_level;
+	g->balloon_mib = def->balloon_mib;
+	STRCPY(g->cpu, def->cpu);
+	vec_clear(&g->wants);
+	for (size_t i = 0; i < def->wants.n; i++)
+		vec_push(&g->wants, def->wants.v[i]);
 }
 
 int apply_guest_define(struct model *m, const struct command *c, struct err *ret_err)
@@ -146,7 +166,8 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 		STRCPY(g->name, c->guest->name);
 		map_put(m->guests, g->name, g);
 	}
-	take_definition(g, c->guest);
+	definition_take(g, c->guest);
+	g->defined = m->level >= 6 ? m->index : 0;
 	lookup_add_guest(m, g);
 	guest_keep_sum(g, c->sum);
 	guest_note(m, g, apply_signed(m, c, "defined").text);

@@ -6,6 +6,7 @@
 #ifndef DOMUS_POLICY_APPLY_PRIV_H
 #define DOMUS_POLICY_APPLY_PRIV_H
 
+#include "definition.h"
 #include "lost_node.h"
 #include "guest_states.h"
 #include "node_states.h"
@@ -33,6 +34,9 @@ struct line apply_wanted(const struct command *c, const char *what);
 /* What an operation on a guest has come to. It still stands in the model when this is called. */
 typedef void done_fn(struct model *m, struct guest *g, const struct operation *op,
 		     const struct command *c);
+
+/* apply_machine.c, apply_reboot.c */
+done_fn machine_changed, machine_not_changed, machine_reset, machine_not_reset;
 
 /* apply_move.c */
 done_fn move_prepared, move_prepare_failed, move_sent, move_send_failed, move_activated,

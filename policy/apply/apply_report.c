@@ -90,6 +90,8 @@ static const struct {
 	[OP_KILL] = { stopped, not_stopped, false },
 	[OP_PAUSE] = { paused, not_paused, true },
 	[OP_RESUME] = { resumed, not_resumed, true },
+	[OP_CHANGE] = { machine_changed, machine_not_changed, false },
+	[OP_RESET] = { machine_reset, machine_not_reset, true },
 	[OP_PREPARE_IN] = { move_prepared, move_prepare_failed, false },
 	[OP_SEND] = { move_sent, move_send_failed, false },
 	[OP_ACTIVATE] = { move_activated, move_activate_failed, false },
@@ -239,7 +241,7 @@ int apply_report_state(struct model *m, const struct command *c, struct err *ret
 	if (!g)
 		return -ENOENT;
 	now = behind_loss(g);
-	if (!g->owner.node || g->owner.epoch != c->epoch || !stands(now))
+	if (!g->owner.node || g->owner.epoch != c->epoch || !stands(now) || g->change.now)
 		return err_set(ret_err, -ESTALE, "guest %s is %s: that was about another moment",
 			       g->name, guest_state_text(g->state));
 	if (!stands(c->state))

@@ -320,7 +320,7 @@ static int check_source(const struct model *m, const struct volume *from, const 
 	if (user && user->owner.node)
 		return err_set(ret_err, -EBUSY, "volume %s/%s: guest %s runs with it: stop that first", from->pool, from->name,
 			       user->name);
-	if (c->ok && user)
+	if (c->ok && user && !(c->freezes && !from->shared && guest_is_dormant(user)))
 		return err_set(ret_err, -EBUSY, "volume %s/%s belongs to guest %s, which would change it: undefine that, or make a full copy",
 			       from->pool, from->name, user->name);
 	return 0;

@@ -66,6 +66,22 @@ static int check_fits(const struct model *m, const struct guest *g, const struct
 	return reserve_refuse(&reserved, SAY("start ", g->name), "starts it", ret_err);
 }
 
+/* Thin copies are made only of a guest that is not wanted, so refusing the wish keeps its disks as they are. */
+static int check_no_clones(const struct model *m, const struct guest *g, struct err *ret_err)
+{
+	const struct guest_volume *used;
+
+	vec_each(used, &g->volumes) {
+		const struct volume *v = used->readonly ? NULL : model_volume(m, used->pool, used->name);
+		const struct volume *copy = v ? model_thin_copy(m, v) : NULL;
+
+		if (copy)
+			return err_set(ret_err, -EBUSY, "start %s: %s/%s is a thin copy of its disk, which must stay as it is: start a clone instead",
+				       g->name, copy->pool, copy->name);
+	}
+	return 0;
+}
+
 /* It is not started by itself at once, or at all: the cluster may be disarmed. */
 static bool awaits_a_word(const struct model *m, const struct guest *g)
 {
@@ -120,7 +136,7 @@ static int want_running(struct model *m, struct guest *g, const struct command *
 	else if (is_wanted_so(m, g, c))
 		return 0;
 	if (is_down(g)) {
-		rc = check_fits(m, g, c, ret_err);
+		rc = check_no_clones(m, g, ret_err) ?: check_fits(m, g, c, ret_err);
 		if (rc < 0)
 			return rc;
 		if (awaits_a_word(m, g))

@@ -2,6 +2,7 @@
  * A guest's states: what may happen in each, and what follows. */
 #include "guest_states.h"
 
+#include "definition.h"
 #include "policy/lookup.h"
 #include "policy/shutdown.h"
 
@@ -43,7 +44,9 @@ static void act_release(struct model *m, struct guest *g)
 	if (m->level >= 5 && g->owner.node)
 		g->last_node = g->owner.node;
 	g->owner = (struct owner){ 0 };
-	g->ready = false;
+	g->ready = g->reboots = false;
+	g->layout = 0;
+	definition_advance(m, g);
 }
 
 /* A migration that is not handed over ends here: clearing the target is its order to clean up. */
@@ -226,6 +229,7 @@ int guest_happens(struct model *m, struct guest *g, enum guest_event ev, const c
 void guest_process_gone(struct model *m, struct guest *g, const char *why)
 {
 	uint32_t node = g->owner.node;
+	bool reboots = g->reboots && g->state == GUEST_STOPPING && g->desired != DESIRED_STOPPED;
 	bool waits = g->state == GUEST_STOPPING && g->desired != DESIRED_STOPPED && shutdown_is_awaited(m, node);
 
 	if (g->manager != MANAGER_DOMUS && g->desired != DESIRED_STOPPED) {
@@ -233,7 +237,9 @@ void guest_process_gone(struct model *m, struct guest *g, const char *why)
 		guest_happens(m, g, EV_OVER, SAY(why, "; not restarted: its manager is ", manager_text(g->manager)), NULL);
 		return;
 	}
-	guest_happens(m, g, g->desired == DESIRED_STOPPED ? EV_OVER : EV_AGAIN, why, NULL);
+	guest_happens(m, g, g->desired == DESIRED_STOPPED || reboots ? EV_OVER : EV_AGAIN, why, NULL);
+	if (reboots)
+		reboot_go_on(m, g, node);
 	if (waits)
 		g->wanted_node = node;
 }

@@ -101,6 +101,7 @@ void ha_operations_drop(struct ha_round *r)
 		[OP_FENCE] = why_drop_fence,
 		[OP_PAUSE] = why_drop_order,
 		[OP_RESUME] = why_drop_order,
+		[OP_RESET] = why_drop_order,
 	};
 	struct map_iter it = { 0 };
 	const struct operation *op;

@@ -156,6 +156,8 @@ static struct verdict tell(const struct planner *p, struct ask *a, uint32_t node
 			tell_room(p, a, node, out);
 		if (!strcmp(v.out, planner_no_disk))
 			tell_site(p->m, planner_out_of_reach(p, a, node), out);
+		if (!strcmp(v.out, planner_lacks))
+			buf_str(out, SAY(" ", planner_lacking(p, a, node)));
 	} else {
 		tell_terms(p, a, node, &v, out);
 	}

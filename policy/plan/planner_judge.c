@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a node costs a guest, and what rules it out: the same for a decision and for its explanation. */
 #include "planner_priv.h"
+#include "policy/offer.h"
 
 #include "policy/misses.h"
 #include "policy/sites.h"
@@ -269,6 +270,17 @@ const struct volume *planner_out_of_reach(const struct planner *p, const struct 
 	return v;
 }
 
+const char planner_lacks[] = "it lacks";
+
+const char *planner_lacking(const struct planner *p, const struct ask *a, uint32_t node)
+{
+	const char *word = NULL;
+
+	for (size_t i = 0; !word && i < a->n; i++)
+		word = offer_lacking(p->nodes.v[node].record, &a->who[i]->record->wants);
+	return word;
+}
+
 void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct verdict *v)
 {
 	const struct planner_node *n = &p->nodes.v[node];
@@ -281,6 +293,8 @@ void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct
 		*v = (struct verdict){ .out = n->closed, .line = n->closed_line, .terms = v->terms };
 	else if (planner_out_of_reach(p, a, node))
 		v->out = planner_no_disk;
+	else if (planner_lacking(p, a, node))
+		v->out = planner_lacks;
 	else if (!a->cramped && planner_short(p, a, node, &room))
 		v->out = planner_no_room;
 	if (v->out)

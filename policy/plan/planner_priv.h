@@ -205,9 +205,11 @@ struct room {
 	uint64_t overhead;	/* of @needed, what QEMU takes */
 };
 
-extern const char planner_no_room[], planner_no_disk[];	/* struct verdict.out where that is why */
+extern const char planner_no_room[], planner_no_disk[], planner_lacks[];	/* struct verdict.out where that is why */
 /* A volume of one of the guests that @node does not reach, or NULL. */
 const struct volume *planner_out_of_reach(const struct planner *p, const struct ask *a, uint32_t node);
+/* Likewise something that one of them wants (offer.h). */
+const char *planner_lacking(const struct planner *p, const struct ask *a, uint32_t node);
 static inline bool planner_is_shunned(const struct verdict *v)	/* out, or a migration there has failed lately */
 {
 	return v->out || v->missed;

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus guest clone. */
+#include "change.h"
+#include "settings.h"
+
+#include <string.h>
+
+/* "web1-data" of web1 becomes "web2-data", and so does "data". */
+static json_t *name_of_copy(const struct change *c, const char *volume)
+{
+	size_t len = strlen(c->name);
+
+	if (!strncmp(volume, c->name, len) && strchr("-_.", volume[len]))
+		return json_sprintf("%s%s", cli_str(c->spec, "name"), volume + len);
+	return json_sprintf("%s-%s", cli_str(c->spec, "name"), volume);
+}
+
+/* Volumes that guests can share, such as ISOs, are not copied. */
+static int copy_volume(struct change *c, json_t *drive, bool thin)
+{
+	const char *snapshot = cli_bool(drive, "readonly") ? NULL : c->cli->options[OPT_SNAPSHOT];
+	json_auto_t *source = NULL;
+	struct volume_name v;
+	int ret;
+
+	if (!*cli_str(drive, "volume"))
+		return 0;
+	STRCPY(v.pool, cli_str(drive, "pool"));
+	STRCPY(v.name, cli_str(drive, "volume"));
+	ret = volume_fetch(c->cli, &v, &source);
+	if (ret || cli_bool(source, "shared"))
+		return ret;
+	json_object_set_new(drive, "volume", name_of_copy(c, v.name));
+	return made_add(c->cli, &c->made, METHOD_VOLUME_CLONE,
+			json_pack("{s:s, s:s, s:s, s:s*, s:b, s:b}", "pool", v.pool, "name",
+				  cli_str(drive, "volume"), "from", v.name, "snapshot", snapshot,
+				  "thin", (int)thin, "force", (int)thin));
+}
+
+static int copy_list(struct change *c, const char *key, bool thin)
+{
+	const json_t *list = json_object_get(c->spec, key);
+	int ret = 0;
+
+	for (size_t i = 0; ret == 0 && i < json_array_size(list); i++)
+		ret = copy_volume(c, json_array_get(list, i), thin);
+	return ret;
+}
+
+/* The TPM is copied too: it may hold the key of the disk. */
+static int copy_volumes(struct change *c)
+{
+	int ret =
+		copy_list(c, "disks", cli_flag(c->cli, OPT_THIN)) ?: copy_list(c, "cdroms", false);
+
+	if (ret == 0)
+		ret = copy_volume(c, json_object_get(c->spec, "uefi_vars"), false);
+	return ret ?: copy_volume(c, json_object_get(c->spec, "tpm_state"), false);
+}
+
+static int give_identity(struct change *c, const char *name)
+{
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	struct err err;
+	json_t *nic;
+	size_t i;
+
+	json_object_del(c->spec, "uuid");
+	json_object_del(c->spec, "hostname");
+	json_array_foreach(json_object_get(c->spec, "nics"), i, nic)
+		json_object_del(nic, "mac");
+	for (int n = 2; n < c->cli->n_args; n++)
+		if (settings_apply(c->spec, c->cli->args[n], &err) < 0)
+			return change_misuse(c->cli, err.text);
+	json_object_set_new(c->spec, "name", json_string(name));
+	if (cli_bool(c->spec, "secure_boot") !=
+	    cli_bool(definition_next(c->before.result), "secure_boot"))
+		json_object_del(c->spec, "uefi_vars");
+	return definition_parse(c->spec, &spec, &err) < 0 ? change_misuse(c->cli, err.text) : 0;
+}
+
+static int check_new(struct cli *cli, const char *name)
+{
+	struct reply r;
+	bool there = client_call(&cli->client, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name),
+				 &r) == REPLY_OK;
+
+	reply_clear(&r);
+	return there ? cli_error(cli, EXIT_REFUSED, "guest clone: there is a guest %s already",
+				 name)
+		     : 0;
+}
+
+static int define(struct change *c, const char *name)
+{
+	_cleanup_(mem_freep) char *text = json_dumps(c->spec, JSON_COMPACT);
+	struct reply r;
+	int ret = definition_send(c->cli, text, strlen(text), &r);
+
+	if (ret == 0 && !cli_json(c->cli, &r)) {
+		fprintf(c->cli->io->out,
+			"%s is a clone of %s; start it with: domus guest start %s\n", name, c->name,
+			name);
+		if (cli_flag(c->cli, OPT_THIN))
+			fprintf(c->cli->io->out, "%s cannot start while it has thin clones\n",
+				c->name);
+	}
+	reply_clear(&r);
+	return ret;
+}
+
+/* The name is checked again after the copies, which take long: a definition replaces a stopped guest. */
+int guest_clone(struct cli *cli)
+{
+	const char *name = cli->args[1];
+	struct change c;
+	int ret = change_begin(cli, cli->args[0], &c) ?: give_identity(&c, name);
+
+	if (ret == 0)
+		ret = check_new(cli, name) ?: copy_volumes(&c);
+	if (ret == 0)
+		ret = check_new(cli, name) ?: define(&c, name);
+	return change_end(&c, ret);
+}

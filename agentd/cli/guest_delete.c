@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus guest delete. */
+#include "change.h"
+
+#include <string.h>
+
+/* What the guest alone writes, and a cloud-init seed that no clone reads any more. */
+static bool is_own(const json_t *guest, const json_t *used, const json_t *volume)
+{
+	const char *end = strrchr(cli_str(used, "name"), '-');
+
+	if (!cli_bool(used, "readonly"))
+		return !cli_bool(volume, "shared");
+	return cli_bool(json_object_get(guest, "spec"), "cloud_init") && end &&
+	       !strcmp(end, "-seed") && json_array_size(json_object_get(volume, "guests")) == 1;
+}
+
+static int check_free(struct cli *cli, const json_t *all, const struct volume_name *v)
+{
+	const json_t *other;
+	size_t i;
+
+	if (*cli_str(volume_find(all, v), "doing"))
+		return cli_error(cli, EXIT_REFUSED,
+				 "guest delete: something is being done to %s/%s: try again",
+				 v->pool, v->name);
+	json_array_foreach(all, i, other)
+		if (!strcmp(cli_str(other, "base"), v->name) &&
+		    !strcmp(cli_str(other, "pool"), v->pool))
+			return cli_error(cli, EXIT_REFUSED,
+					 "guest delete: %s is a thin copy of %s/%s: delete that "
+					 "first, or leave --disks out",
+					 cli_str(other, "name"), v->pool, v->name);
+	return 0;
+}
+
+static int list_own(struct cli *cli, const json_t *guest, made_volumes *own, struct buf *names)
+{
+	const json_t *volumes = json_object_get(guest, "volumes");
+	struct reply all;
+	int ret = cli_call(cli, METHOD_VOLUME_LIST, NULL, &all);
+
+	for (size_t i = 0; ret == 0 && i < json_array_size(volumes); i++) {
+		const json_t *used = json_array_get(volumes, i);
+		struct volume_name v;
+
+		STRCPY(v.pool, cli_str(used, "pool"));
+		STRCPY(v.name, cli_str(used, "name"));
+		if (!is_own(guest, used, volume_find(all.result, &v)))
+			continue;
+		buf_printf(names, "%s%s/%s", own->n ? ", " : "", v.pool, v.name);
+		vec_push(own, v);
+		ret = check_free(cli, all.result, &v);
+	}
+	reply_clear(&all);
+	return ret;
+}
+
+static int ask(struct cli *cli, const struct buf *names)
+{
+	char answer[16];
+
+	if (!names->len || !cli->io->in_tty || cli_flag(cli, OPT_YES))
+		return 0;
+	fprintf(cli->io->err, "Delete %s and all data on %s? [y/N] ", cli->args[0],
+		buf_cstr(names));
+	if (cli_read_line(cli, answer, sizeof(answer)) && (answer[0] == 'y' || answer[0] == 'Y'))
+		return 0;
+	return cli_error(cli, EXIT_REFUSED, "guest delete: %s stays", cli->args[0]);
+}
+
+static int delete_all(struct cli *cli, const made_volumes *own, const struct buf *names)
+{
+	struct reply r;
+	int refused = cli_call(cli, METHOD_GUEST_UNDEFINE,
+			       cli_forced(cli, json_pack("{s:s}", "name", cli->args[0])), &r);
+	int ret = refused;
+
+	for (size_t i = 0; !refused && i < own->n; i++)
+		ret = volume_delete(cli, &own->v[i]) ?: ret;
+	if (ret && !refused)
+		cli_error(cli, 0,
+			  "%s is deleted, but not all of its volumes: see: domus volume list",
+			  cli->args[0]);
+	if (ret == 0 && !cli_json(cli, &r))
+		fprintf(cli->io->out, "%s is deleted%s%s\n", cli->args[0],
+			own->n ? ", with " : "; no volume is deleted", buf_cstr(names));
+	reply_clear(&r);
+	return ret;
+}
+
+int guest_delete(struct cli *cli)
+{
+	_cleanup_(buf_free) struct buf names = { 0 };
+	made_volumes own = { 0 };
+	struct reply r;
+	int ret = cli_call(cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", cli->args[0]), &r);
+
+	if (ret == 0 && *cli_str(r.result, "node"))
+		ret = cli_error(cli, EXIT_REFUSED, "guest delete: %s is %s: stop it first",
+				cli->args[0], cli_str(r.result, "state"));
+	if (ret == 0 && cli_flag(cli, OPT_DISKS))
+		ret = list_own(cli, r.result, &own, &names) ?: ask(cli, &names);
+	if (ret == 0)
+		ret = delete_all(cli, &own, &names);
+	vec_free(&own);
+	reply_clear(&r);
+	return ret;
+}

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus guest set. Earlier versions took each word for a fact, so a word that is no setting still is one. */
+#include "change.h"
+#include "facts.h"
+#include "settings.h"
+
+#include "policy/fact.h"
+
+#include <ctype.h>
+#include <string.h>
+
+/* Rules may select by these names, which were facts before they were keys: they are both now. */
+static bool is_label(const char *name)
+{
+	return !strcmp(name, "os") || !strcmp(name, "description") || !strcmp(name, "hostname");
+}
+
+struct words {
+	json_t *facts;
+	bool any_setting;
+	struct err doubt; /* about a word that may have been meant as a setting */
+};
+
+static int sort_word(struct change *c, const char *word, struct words *w)
+{
+	_cleanup_(mem_freep) char *name = mem_strndup(word, strcspn(word, "="));
+	const char *value = word + strlen(name) + 1;
+	bool is_fact = json_object_get(json_object_get(c->before.result, "facts"), name);
+	bool only_fact = !strcmp(name, "name") ||
+			 (!strcmp(name, "hostname") && !cli_bool(c->spec, "cloud_init"));
+	struct err err = { 0 };
+	struct fact fact;
+	int r = only_fact ? -ENOENT : settings_apply(c->spec, word, &err);
+
+	if (r == -EINVAL &&
+	    (spec_has_key(name) || (!strncmp(name, "memory", 6) && isdigit((unsigned char)*value))))
+		return change_misuse(c->cli, err.text);
+	w->any_setting |= r == 0;
+	if (r < 0 || ((is_fact || is_label(name)) && !spec_has_key(name) &&
+		      fact_parse(name, *value ? value : "x", &fact, NULL) == 0))
+		json_object_set_new(w->facts, name, json_string(value));
+	if (r < 0 && !is_fact && !only_fact && !is_label(name) && *value &&
+	    spec_key_near(spec_keys, name))
+		w->doubt = err;
+	return 0;
+}
+
+static int set_both(struct change *c, const struct words *w)
+{
+	struct reply r;
+	int ret = w->doubt.code ? change_misuse(c->cli, w->doubt.text) : change_send(c);
+
+	if (ret || !json_object_size(w->facts))
+		return ret;
+	ret = cli_call(c->cli, METHOD_FACTS_SET,
+		       json_pack("{s:s, s:O}", "guest", c->name, "facts", w->facts), &r);
+	if (ret == 0 && !cli_flag(c->cli, OPT_JSON))
+		facts_show(c->cli, w->facts);
+	reply_clear(&r);
+	return ret;
+}
+
+/* Whether a word may be a setting, and all are NAME=VALUE. */
+static bool may_change(const struct cli *cli)
+{
+	bool any = false;
+
+	for (int i = 1; i < cli->n_args; i++) {
+		_cleanup_(mem_freep) char *name =
+			mem_strndup(cli->args[i], strcspn(cli->args[i], "="));
+
+		if (!*name || !strchr(cli->args[i], '='))
+			return false;
+		any |= spec_key_near(spec_keys, name) != NULL;
+	}
+	return any;
+}
+
+/* Labels alone need no change that Pacemaker, or an older agent, would refuse. */
+static bool are_only_facts(const struct change *c, const struct words *w)
+{
+	bool open = strcmp(cli_str(c->before.result, "manager"), "pacemaker") &&
+		    cli_bool(c->before.result, "changeable");
+
+	return !w->any_setting || (!open && !cli_flag(c->cli, OPT_FORCE) &&
+				   json_object_size(w->facts) + 1 == (size_t)c->cli->n_args);
+}
+
+int guest_set(struct cli *cli)
+{
+	json_auto_t *as_facts = json_object();
+	struct words w = { .facts = as_facts };
+	struct change c;
+	int ret;
+
+	if (!may_change(cli))
+		return facts_set(cli, "guest");
+	ret = change_begin(cli, cli->args[0], &c);
+	for (int i = 1; ret == 0 && i < cli->n_args; i++)
+		ret = sort_word(&c, cli->args[i], &w);
+	if (ret == 0)
+		ret = are_only_facts(&c, &w) ? facts_set(cli, "guest") : set_both(&c, &w);
+	if (ret == 0 && w.doubt.code)
+		cli_error(cli, 0,
+			  "only a fact for rules was noted, and the machine is as before: %s",
+			  w.doubt.text);
+	return change_end(&c, ret);
+}

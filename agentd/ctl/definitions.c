@@ -1,0 +1,151 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Between specifications and definitions. */
+#include "definitions.h"
+
+#include "hypervisor/offers.h"
+#include "policy/offer.h"
+
+#include <string.h>
+
+static const enum after after_of_spec[SPEC_AFTER_MAX] = {
+	[SPEC_AFTER_STOP] = AFTER_STOP,
+	[SPEC_AFTER_RESTART] = AFTER_RESTART,
+};
+
+static void list_parts(const struct guest_spec *spec, struct guest *g)
+{
+	_cleanup_(buf_free) struct buf words = { 0 };
+	const struct spec_resource *r;
+	const struct spec_disk *d;
+
+	for (size_t i = 0; (d = spec_volume(spec, i)); i++) {
+		struct guest_volume *v = vec_add(&g->volumes);
+
+		STRCPY(v->pool, d->pool);
+		STRCPY(v->name, d->volume);
+		v->readonly = d->readonly;
+	}
+	vec_each(r, &spec->resources) {
+		struct need *need = vec_add(&g->needs);
+
+		STRCPY(need->name, r->name);
+		need->amount = r->amount;
+	}
+	offers_needed(spec, g->cpu, &words);
+	offer_add(&g->wants, buf_cstr(&words));
+}
+
+/* A balloon only asks: a guest without its driver uses all memory, so all of it needs room. */
+struct guest *definition_of_spec(const struct guest_spec *spec, const char *cpu)
+{
+	struct guest *g = mem_new(struct guest);
+	struct buf text = { 0 };
+
+	STRCPY(g->name, spec->name);
+	g->uuid = spec->uuid;
+	g->memory_mib = spec_memory_max(spec);
+	g->balloon_mib = spec->memory_mib < g->memory_mib ? spec->memory_mib : 0;
+	g->vcpus = spec->vcpus;
+	g->on_poweroff = after_of_spec[spec->on_poweroff];
+	g->on_reboot = after_of_spec[spec->on_reboot];
+	g->on_crash = after_of_spec[spec->on_crash];
+	g->stop_timeout_s = spec->stop_timeout_s;
+	g->restart_max = spec->restart_max;
+	g->restart_window_s = spec->restart_window_s;
+	g->guest_agent = spec->guest_agent;
+	g->spec_level = spec_level(spec) > 4 ? spec_level(spec) : 0;
+	STRCPY(g->cpu, cpu);
+	list_parts(spec, g);
+	spec_print(spec, &text);
+	g->spec = buf_take(&text);
+	return g;
+}
+
+struct guest_spec *definition_spec(const struct guest *definition)
+{
+	struct guest_spec *spec = NULL;
+
+	if (definition && definition->spec)
+		spec_parse(definition->spec, strlen(definition->spec), &spec, NULL);
+	return spec;
+}
+
+static const struct node *next_host(const struct model *m, struct map_iter *it)
+{
+	const struct node *n;
+
+	do
+		n = map_next(m->nodes, it);
+	while (n && (n->arbiter || n->leaving || n->going));
+	return n;
+}
+
+static bool all_offer(const void *model, const char *word)
+{
+	struct map_iter it = { 0 };
+	const struct node *n;
+	bool any = false;
+
+	for (; (n = next_host(model, &it)); any = true)
+		if (!offer_has(&n->offers, word))
+			return false;
+	return any;
+}
+
+void definition_best_cpu(const struct model *m, char ret[static sizeof(((struct guest *)0)->cpu)])
+{
+	offers_best_cpu(all_offer, m, ret);
+}
+
+static const char *remedy(const char *word)
+{
+	if (!strcmp(word, "uefi"))
+		return " (apt-get install ovmf)";
+	return !strcmp(word, "tpm") ? " (apt-get install swtpm)" : "";
+}
+
+int definition_check_offers(const struct model *m, const struct guest *definition,
+			    struct err *ret_err)
+{
+	struct map_iter it = { 0 };
+	const struct node *n;
+	int r = 0;
+
+	while ((n = next_host(m, &it))) {
+		const char *word = offer_lacking(n, &definition->wants);
+
+		if (!word)
+			return 0;
+		r = err_set(ret_err, -EINVAL, "no node could run %s: %s lacks %s%s",
+			    definition->name, n->name, word, remedy(word));
+	}
+	return r;
+}
+
+void definition_lacking_json(const struct model *m, const struct guest *g, struct jsonw *j)
+{
+	_cleanup_(spec_freep) struct guest_spec *spec = definition_spec(g->next ?: g);
+	_cleanup_(buf_free) struct buf words = { 0 };
+	struct map_iter it = { 0 };
+	offers wished = { 0 };
+	const struct node *n;
+
+	if (spec)
+		offers_wished(spec, &words);
+	offer_add(&wished, buf_cstr(&words));
+	jsonw_key(j, "lacking");
+	jsonw_array(j);
+	while ((n = next_host(m, &it))) {
+		const char *word =
+			offer_lacking(n, &(g->next ?: g)->wants) ?: offer_lacking(n, &wished);
+
+		if (!word)
+			continue;
+		jsonw_object(j);
+		jsonw_kv_str(j, "node", n->name);
+		jsonw_kv_str(j, "what", word);
+		jsonw_object_end(j);
+	}
+	jsonw_array_end(j);
+	vec_free(&wished);
+}

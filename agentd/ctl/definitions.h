@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Between specifications, which the hypervisor reads, and definitions, which the ledger keeps. */
+#ifndef DOMUS_CTL_DEFINITIONS_H
+#define DOMUS_CTL_DEFINITIONS_H
+
+#include "base/jsonw.h"
+#include "hypervisor/spec.h"
+#include "policy/model.h"
+
+/* A new definition. @cpu: see struct guest. */
+struct guest *definition_of_spec(const struct guest_spec *spec, const char *cpu);
+/* A new specification; NULL for no definition, or for one that cannot be read. */
+struct guest_spec *definition_spec(const struct guest *definition);
+
+/* The best processor model that all nodes offer; "": a node has not said what it offers. */
+void definition_best_cpu(const struct model *m, char ret[static sizeof(((struct guest *)0)->cpu)]);
+/* -EINVAL when no node offers all that @definition wants. */
+int definition_check_offers(const struct model *m, const struct guest *definition,
+			    struct err *ret_err);
+/* The key "lacking": [{node, what}], for each node that lacks something for the guest's next start. */
+void definition_lacking_json(const struct model *m, const struct guest *g, struct jsonw *j);
+
+#endif

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Tells the ledger what guests can have on this node, whenever that has changed. */
+#include "exec_priv.h"
+
+#include "policy/offer.h"
+
+#define FIRST_US (10 * US_PER_MS) /* doubles while the driver does not know */
+#define LOOK_US  (5 * US_PER_S)
+
+static void look(void *ctx)
+{
+	struct exec *x = ctx;
+	const struct node *n = model_node(x->conf.model, x->node);
+	_cleanup_(command_free) struct command c = { .kind = CMD_REPORT_OFFERS, .node = x->node };
+	_cleanup_(buf_free) struct buf words = { 0 };
+	bool known = n && !n->arbiter && x->conf.driver.ops->offers(x->conf.driver.drv, &words);
+
+	x->offers_wait_us = known || x->offers_wait_us > LOOK_US / 2
+				    ? LOOK_US
+				    : x->offers_wait_us * 2 + FIRST_US;
+	env_timer(&x->conf.env, &x->offers_timer, x->offers_wait_us, look, x);
+	offer_add(&c.offers, buf_cstr(&words));
+	if (known && exec_may_run(x) && !offer_equal(&c.offers, &n->offers))
+		x->conf.events->report(x->conf.ctx, &c);
+}
+
+void offers_watch(struct exec *x)
+{
+	if (!x->offers_timer && x->conf.driver.ops->offers && x->conf.model->level >= 6)
+		look(x);
+}

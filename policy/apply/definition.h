@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A guest's definitions (struct guest). Private to policy/. */
+#ifndef DOMUS_POLICY_DEFINITION_H
+#define DOMUS_POLICY_DEFINITION_H
+
+#include "base/err.h"
+#include "policy/model.h"
+
+#define LAYOUT_NEWEST 2
+
+/* apply_guest.c: whether volumes and addresses of @def can be those of the guest of its name. */
+int definition_check_parts(const struct model *m, const struct guest *def, struct err *ret_err);
+/* Copies @def into @g, all but the name. The caller sees to the lookup. */
+void definition_take(struct guest *g, const struct guest *def);
+
+/* apply_machine.c: the guest's process is gone, so the definition for its next start takes over. */
+void definition_advance(struct model *m, struct guest *g);
+
+/* apply_reboot.c: the process of a guest that reboots has ended on @node. */
+void reboot_go_on(struct model *m, struct guest *g, uint32_t node);
+
+#endif
