@@ -43,7 +43,7 @@ static bool is_silent(const struct engine_status *s, uint32_t node)
 	return false;
 }
 
-static void node_json(struct api *api, const struct node *n, struct jsonw *j)
+static void node_json(struct api *api, const struct node *n, bool whole, struct jsonw *j)
 {
 	const struct model *m = engine_model(api->engine);
 	struct engine_status s;
@@ -73,6 +73,13 @@ static void node_json(struct api *api, const struct node *n, struct jsonw *j)
 	jsonw_kv_str(j, "state", node_state_text(n->state));
 	jsonw_kv_str(j, "successor", n->successor[0] ? n->successor : NULL);
 	jsonw_kv_str(j, "version", n->version);
+	if (whole) {
+		jsonw_key(j, "offers");
+		jsonw_array(j);
+		for (size_t i = 0; i < n->offers.n; i++)
+			jsonw_str(j, n->offers.v[i].word);
+		jsonw_array_end(j);
+	}
 	jsonw_object_end(j);
 }
 
@@ -83,7 +90,7 @@ void api_nodes_json(struct api *api, struct jsonw *j)
 
 	jsonw_array(j);
 	while ((n = map_next(engine_model(api->engine)->nodes, &it)))
-		node_json(api, n, j);
+		node_json(api, n, false, j);
 	jsonw_array_end(j);
 }
 
@@ -99,7 +106,7 @@ void api_node_show(void *ctx, struct call *call)
 
 	if (!n)
 		return;
-	node_json(ctx, n, call_result(call));
+	node_json(ctx, n, true, call_result(call));
 	call_answer(call);
 }
 
