@@ -72,7 +72,10 @@ static void value_json(const struct field *f, const void *m, struct jsonw *j)
 		jsonw_str(j, *(char *const *)m);
 		break;
 	case FIELD_OPTION:
-		record_json(f->of, *(void *const *)m, j);
+		if (*(void *const *)m)
+			record_json(f->of, *(void *const *)m, j);
+		else
+			jsonw_null(j);
 		break;
 	case FIELD_LIST:
 		list_json(f, m, j);
