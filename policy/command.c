@@ -70,6 +70,7 @@ static const struct field command_rows[] = {
 	ROW(34, U32, command, sum, .since = 5),
 	ROW(35, BOOL, command, devices, .since = 6),
 	ROW(36, BOOL, command, freezes, .since = 6),
+	ROW(45, BOOL, command, medium, .since = 6),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

@@ -58,6 +58,7 @@ struct command {
 	uint64_t size, free, memory_mib;
 	char format[8], from[MODEL_NAME_MAX], at[MODEL_NAME_MAX];
 	bool sparse;
+	bool medium;			/* CMD_IMAGE_IMPORT: an ISO; since level 6 */
 	bool shared;			/* CMD_VOLUME_CREATE, CMD_VOLUME_ADOPT: for several guests at a time */
 	enum wipe wipe;			/* CMD_VOLUME_DELETE */
 	bool foreign;			/* CMD_REPORT_DONE of a volume's creation: something that is not its own lies there; since level 5 */

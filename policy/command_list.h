@@ -128,7 +128,7 @@ COMMAND(VOLUME_CLONE, volume_clone, "volume-clone", 4,
 	"pool name from at text ok format size freezes")
 /* text: the file; detail: its SHA-256 or ""; size: 0, or the least; node, incarnation: the one that sees the file */
 COMMAND(IMAGE_IMPORT, image_import, "image-import", 4,
-	"pool name text detail format size node incarnation")
+	"pool name text detail format size node incarnation medium")
 /* people; gives up what can be given up of what is being done to the volume */
 COMMAND(VOLUME_CANCEL, volume_cancel, "volume-cancel", 4, "pool name")
 /* policy; another node goes on with what is being done to the volume */
@@ -186,3 +186,5 @@ COMMAND(GUEST_REBOOT, guest_reboot, "guest-reboot", 6, "name stop_now")
 COMMAND(GUEST_RESET, guest_reset, "guest-reset", 6, "name ok")
 /* executors */
 COMMAND(REPORT_OFFERS, report_offers, "report-offers", 6, "node offers")
+/* people; the stopped guest is being installed from its next start on; from: the ISO with its answers, or "" */
+COMMAND(GUEST_INSTALL, guest_install, "guest-install", 6, "name from")

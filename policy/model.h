@@ -142,6 +142,26 @@ struct need {
 };
 #define MODEL_NEEDS_MAX 16
 
+enum install_phase {
+	INSTALL_NONE,
+	INSTALL_WAITING,	/* the disk is empty, or an empty one is being made */
+	INSTALL_RUNNING,	/* the installer may write; the guest stands still at its first reset */
+	INSTALL_DONE,		/* this phase and the next two only tell how the installation ended */
+	INSTALL_STOPPED,
+	INSTALL_FAILED,
+	INSTALL_PHASE_MAX,
+	INSTALL_PHASE_INVALID = -1
+};
+TABLE_DECLARE(install_phase, enum install_phase);
+
+/* The mark "being installed" (policy/apply/install.c); since level 6. */
+struct installation {
+	enum install_phase phase;
+	uint32_t attempt;		/* from 1 */
+	char pool[MODEL_NAME_MAX], disk[MODEL_NAME_MAX];
+	char answers[MODEL_NAME_MAX];	/* an ISO of that pool, which is deleted at the end; "": none */
+};
+
 /* Which side decides where and whether a guest runs. Domus guards ownership for all. */
 enum manager { MANAGER_DOMUS, MANAGER_PACEMAKER, MANAGER_NOBODY, MANAGER_MAX, MANAGER_INVALID = -1 };
 TABLE_DECLARE(manager, enum manager);
@@ -208,6 +228,7 @@ struct guest {
 	/* phase not NONE exactly while MIGRATING (or LOST out of it) */
 	struct move move;
 	struct last_move last_move;
+	struct installation install;
 	uint64_t operation;		/* the one under way for it, 0: none */
 	uint32_t wanted_node;		/* asked for by `migrate` or `start --on`; 0: any */
 	bool wants_move;		/* a person asked for a migration that has not begun */
@@ -405,6 +426,7 @@ struct volume {
 	 * since which that is so, and the epoch of all their tickets
 	 */
 	uint64_t shared;
+	bool medium;			/* an ISO: it is @shared, and no guest writes it; since level 6 */
 	VEC(struct snapshot) snapshots;	/* the newest last */
 	uint32_t site;			/* in which of its pool's sites it lies (sites.h); 0: not known; since level 5 */
 	uint64_t plugged;		/* index at which a running guest got it last: the least epoch of its tickets; since level 6 */

@@ -27,6 +27,9 @@ $(foreach t,model model_json apply apply_change guest_states node_states ha_exit
 policy.units += nic
 test_nic.may := arena hypervisor
 
+policy.units += install
+test_install.may := arena hypervisor
+
 policy.units += manager
 test_manager.may := arena
 

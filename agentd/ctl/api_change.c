@@ -83,6 +83,16 @@ void api_snapshot_revert(void *ctx, struct call *call)
 	order_snapshot(ctx, call, CMD_SNAPSHOT_REVERT);
 }
 
+/* Without a format the file's name decides, as soon as all agents know ISOs. */
+static bool is_iso(struct api *api, const struct command *c)
+{
+	size_t len = strcspn(c->text, url_is(c->text) ? "?#" : "");
+
+	if (c->format[0])
+		return !strcmp(c->format, "iso");
+	return engine_model(api->engine)->level >= 6 && len > 4 && !strncasecmp(c->text + len - 4, ".iso", 4);
+}
+
 /* The file is the asked node's: only that one can read or write it. */
 static void order_image(struct api *api, struct call *call, enum command_kind kind)
 {
@@ -106,6 +116,9 @@ static void order_image(struct api *api, struct call *call, enum command_kind ki
 	STRCPY(c.text, call->params.path);
 	STRCPY(c.detail, call->params.sha256);
 	c.sparse = kind == CMD_IMAGE_IMPORT;
+	c.medium = kind == CMD_IMAGE_IMPORT && is_iso(api, &c);
+	if (c.medium)
+		STRCPY(c.format, "raw");
 	if (kind != CMD_IMAGE_IMPORT || api_volume_name_ok(api, call, c.pool, c.name))
 		api_order(api, call, &c);
 }

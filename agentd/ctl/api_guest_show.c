@@ -79,6 +79,7 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 
 	jsonw_kv_str(j, "desired", desired_text(g->desired));
 	jsonw_kv_i64(j, "drains_again_us", ha_drains_again(g) ? g->move_retry_us : 0);
+	api_installation_json(j, g);
 	jsonw_kv_u64(j, "memory_max_mib", g->memory_mib);
 	jsonw_kv_u64(j, "memory_mib", g->balloon_mib ?: g->memory_mib);
 	jsonw_kv_u64(j, "memory_qemu_mib", room_overhead(m, g));

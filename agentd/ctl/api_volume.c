@@ -352,6 +352,8 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 	jsonw_kv_str(j, "format", v->format[0] ? v->format : "raw");
 	jsonw_kv_str(j, "guest", g ? g->name : NULL);
 	users_json(m, v, &users, j);
+	if (v->medium)
+		jsonw_kv_bool(j, "read_only", true);
 	jsonw_kv_u64(j, "per_cent", v->per_cent);
 	jsonw_kv_str(j, "pool", v->pool);
 	jsonw_kv_str(j, "reason", v->reason);

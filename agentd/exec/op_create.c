@@ -28,6 +28,9 @@ static bool read_spec(struct job *j, const struct guest *g)
 		return true;
 	if (!job_parse(j, g, &j->spec))
 		return false;
+	/* The new system must not run before the ledger knows of the installer's end, also if this agent is away then. */
+	if (g->install.phase == INSTALL_RUNNING)
+		j->spec->on_reboot = SPEC_AFTER_STOP;
 	return true;
 }
 

@@ -180,6 +180,11 @@ METHOD(GUEST_RESUME, guest_resume, "guest.resume", OPERATE, "likewise", NEEDS(NA
        MAY(BOOL, force))
 METHOD(GUEST_MIGRATE, guest_migrate, "guest.migrate", OPERATE, "likewise", NEEDS(NAME, name),
        MAY_AS(NODE, "to", node), AS_OF, MAY(BOOL, force))
+METHOD(GUEST_INSTALL, guest_install, "guest.install", OPERATE,
+       "marks a stopped guest as being installed on its first disk, see domus-install(7); answers: "
+       "an ISO in its drives, of that disk's pool, which is deleted at the end. GUEST then has "
+       "installation:{phase, attempt}",
+       NEEDS(NAME, name), MAY_AS(NAME, "answers", from))
 METHOD(GUEST_STAY, guest_stay, "guest.stay", OPERATE,
        "cancels its migration, unless that is handed over", NEEDS(NAME, name))
 METHOD(GUEST_MANAGE, guest_manage, "guest.manage", OPERATE,

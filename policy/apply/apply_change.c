@@ -95,8 +95,9 @@ static void resized(struct model *m, struct volume *v, const struct volume_task 
 static void renamed(struct model *m, struct volume *v, const struct volume_task *t)
 {
 	struct volume *moved = mem_dup(v, sizeof(*v));
-	char key[VOLUME_KEY_SIZE];
+	char key[VOLUME_KEY_SIZE], old[MODEL_NAME_MAX];
 
+	STRCPY(old, v->name);
 	tell(m, v, SAY("is called ", t->name, " now"));
 	STRCPY(moved->name, t->name);
 	if (v->shared)
@@ -108,6 +109,7 @@ static void renamed(struct model *m, struct volume *v, const struct volume_task 
 	volume_key(moved->pool, moved->name, key);
 	map_put(m->volumes, key, moved);
 	lookup_add_volume(m, moved);
+	install_disk_renamed(m, moved, old);
 }
 
 static void kept(struct model *m, struct volume *v, const struct volume_task *t)
@@ -288,6 +290,8 @@ static void give_up(struct model *m, struct volume *v, const struct change *k, c
 static void change_failed(struct model *m, struct volume *v, const struct change *k, const char *why)
 {
 	give_up(m, v, k, why);
+	if (k->op == OP_VOLUME_RENAME)
+		install_disk_failed(m, v);
 	if (v->task->kind == OP_SNAPSHOT_CREATE)
 		v->task->kind = OP_SNAPSHOT_DELETE;
 	else

@@ -68,6 +68,9 @@ static int check_volume(const struct model *m, const struct guest *def, size_t i
 	if (!v->readonly && model_thin_copy(m, volume) && !writes(model_guest(m, def->name), v))
 		return err_set(ret_err, -EBUSY, "define %s: volume %s/%s has thin copies, and must not be written: make it readonly",
 			       def->name, v->pool, v->name);
+	if (!v->readonly && volume->medium)
+		return err_set(ret_err, -EINVAL, "define %s: volume %s/%s is an ISO, and must not be written: put it into \"cdroms\", or make it readonly",
+			       def->name, v->pool, v->name);
 	if (user && !volume->shared)
 		return err_set(ret_err, -EBUSY, "define %s: volume %s/%s belongs to guest %s",
 			       def->name, v->pool, v->name, user->name);

@@ -29,6 +29,7 @@ int apply_guest_start(struct model *m, const struct command *c, struct err *ret_
 	g->owner = (struct owner){ c->node, c->incarnation, m->index };
 	g->wanted_node = 0;
 	g->layout = m->level >= 6 ? LAYOUT_NEWEST : 0;
+	install_granted(g);
 	operation_order(m, g, OP_START, &g->owner);
 	return guest_happens(m, g, EV_GRANTED, c->reason, ret_err);
 }

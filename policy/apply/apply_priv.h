@@ -9,6 +9,7 @@
 #include "definition.h"
 #include "lost_node.h"
 #include "guest_states.h"
+#include "install.h"
 #include "node_states.h"
 #include "policy/apply.h"
 
@@ -57,6 +58,9 @@ void volume_rest(struct model *m, struct volume *v);
 /* -EINVAL: what is in that pool is not this cluster's to change. */
 int pool_check_ours(const struct model *m, const char *pool, struct err *ret_err);
 int volume_check_idle(const struct volume *v, struct err *ret_err);
+/* These two leave the order to policy, since an entry of the ledger orders one operation only. A volume in use is not deleted. */
+void volume_create_later(struct model *m, const struct volume *like, const char *name, const char *why);
+void volume_delete_later(struct model *m, struct volume *v, const char *why);
 /* Orders it; @at: whom. Valid until the next one is added. */
 struct operation *volume_operation(struct model *m, struct volume *v, enum op_kind kind, const struct owner *at);
 struct volume *apply_find_volume(const struct model *m, const char *pool, const char *name, struct err *ret_err);

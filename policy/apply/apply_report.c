@@ -17,6 +17,7 @@ static void start_failed(struct model *m, struct guest *g, const struct operatio
 			 const struct command *c)
 {
 	guest_failure(m, g, op->node, true);
+	install_start_failed(g);
 	guest_process_gone(
 		m, g, SAY("the start on ", model_node_name(m, op->node), " failed: ", c->text));
 }
@@ -178,7 +179,7 @@ static void ended(struct model *m, struct guest *g, const struct command *c)
 							   model_node_name(m, g->owner.node),
 							   c->text[0] ? ": " : "", c->text, NULL });
 
-	if (g->state != GUEST_STOPPING && g->desired != DESIRED_STOPPED && c->cause != END_NODE_DOWN) {
+	if (g->state != GUEST_STOPPING && g->desired != DESIRED_STOPPED && c->cause != END_NODE_DOWN && !install_ended(m, g, c->cause)) {
 		if (after_end(g, c->cause) == AFTER_STOP)
 			g->desired = DESIRED_STOPPED;
 		else

@@ -254,7 +254,8 @@ static struct volume *volume_of(const struct model *m, const struct command *c, 
 	if (strcmp(c->format, "raw"))
 		STRCPY(v->format, c->format);
 	v->sparse = c->sparse;
-	v->shared = c->shared ? m->index : 0;
+	v->medium = c->medium;
+	v->shared = c->shared || c->medium ? m->index : 0;
 	v->size = size;
 	return v;
 }
@@ -286,6 +287,21 @@ static int volume_new(struct model *m, const struct command *c, uint64_t size, s
 	}
 	volume_add(m, v, VOLUME_CREATING, apply_signed(m, c, "").text);
 	return 0;
+}
+
+void volume_create_later(struct model *m, const struct volume *like, const char *name, const char *why)
+{
+	struct volume *v = mem_new(struct volume);
+
+	STRCPY(v->pool, like->pool);
+	STRCPY(v->name, name);
+	STRCPY(v->format, like->format);
+	v->size = like->size;
+	v->sparse = like->sparse;
+	v->site = like->site;
+	v->task = mem_new(struct volume_task);	/* guests wait for a volume with a task */
+	v->task->kind = OP_VOLUME_CREATE;
+	volume_add(m, v, VOLUME_CREATING, why);
 }
 
 int apply_volume_create(struct model *m, const struct command *c, struct err *ret_err)
@@ -447,6 +463,14 @@ static void order_delete(struct model *m, struct volume *v, const struct command
 		volume_set_state(m, v, VOLUME_DELETING, apply_signed(m, c, "").text);
 }
 
+void volume_delete_later(struct model *m, struct volume *v, const char *why)
+{
+	if (check_free(m, v, NULL) < 0 || volume_check_idle(v, NULL) < 0)
+		return;
+	volume_set_state(m, v, VOLUME_DELETING, why);
+	order_delete(m, v, &(struct command){ .wipe = WIPE_ZEROS });
+}
+
 int apply_volume_delete(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct volume *v = apply_find_volume(m, c->pool, c->name, ret_err);
@@ -569,6 +593,8 @@ static void life_done(struct model *m, struct volume *v, const struct operation 
 		volume_found_at(m, v, op->node);
 	if (!deleted) {
 		volume_set_state(m, v, c->ok ? VOLUME_READY : VOLUME_FAILED, c->ok ? "" : c->text);
+		if (!c->ok)
+			install_disk_failed(m, v);
 		return;
 	}
 	volume_remove(m, v, " deleted");

@@ -3,6 +3,7 @@
 #include "guest_states.h"
 
 #include "definition.h"
+#include "install.h"
 #include "policy/lookup.h"
 #include "policy/shutdown.h"
 
@@ -229,9 +230,10 @@ int guest_happens(struct model *m, struct guest *g, enum guest_event ev, const c
 void guest_process_gone(struct model *m, struct guest *g, const char *why)
 {
 	uint32_t node = g->owner.node;
-	bool reboots = g->reboots && g->state == GUEST_STOPPING && g->desired != DESIRED_STOPPED;
+	bool reboots = g->reboots && g->state != GUEST_LOST && g->desired != DESIRED_STOPPED;
 	bool waits = g->state == GUEST_STOPPING && g->desired != DESIRED_STOPPED && shutdown_is_awaited(m, node);
 
+	install_process_gone(m, g);
 	if (g->manager != MANAGER_DOMUS && g->desired != DESIRED_STOPPED) {
 		g->desired = DESIRED_STOPPED;
 		guest_happens(m, g, EV_OVER, SAY(why, "; not restarted: its manager is ", manager_text(g->manager)), NULL);
