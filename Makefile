@@ -14,6 +14,7 @@
 #	make check-trace	replay what the simulator's ledgers do against the models' rules
 #	make fuzz [FUZZ_SECONDS=60]	fuzz the policy language (tests/fuzz)
 #	make check-vm [K=word]	node machines: real LVM, device-mapper and watchdogs (tests/lab/vmlab.py)
+#	make check-install [K=word]	Debian's real installer, and a cloud image (tests/lab/real_systems.py)
 #	make check-lab lint golden bench install clean
 #
 # A rules.mk sets plain variables (NAME is the room's or the program's):

@@ -2,11 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # Debian packages that building, testing and the lab need.
 #
-#	deps.sh check [model|fuzz|vm|mapping|ocf]	names what is missing; status 1 if anything is
-#	deps.sh install [model|fuzz|vm|mapping|ocf]	installs it as root, else prints the command that does
+#	deps.sh check [model|fuzz|vm|mapping|ocf|systems]	names what is missing; status 1 if anything is
+#	deps.sh install [model|fuzz|vm|mapping|ocf|systems]	installs it as root, else prints the command that does
 #
 # With the word model: what make model needs, and nothing else. With fuzz, vm, mapping, ocf: what make fuzz, make
-# check-vm, make bench-mapping and make bench-ocf need beyond the rest.
+# check-vm, make bench-mapping and make bench-ocf need beyond the rest. With systems: what make check-install
+# and make bench-guest need.
 #
 # While packages are installed no daemon may start (corosync's would, on the host itself):
 # policy-rc.d says so to invoke-rc.d, and is put back as it was, whatever happens.
@@ -19,11 +20,15 @@ tests="libcmocka-dev clang-format shellcheck binutils openssl libxen-dev openssh
 lab="corosync python3-pytest nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
 	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt
 	ovmf swtpm busybox-static"
-all="$build $tests $lab"
+installing="libosinfo-1.0-dev osinfo-db libcrypt-dev xorriso mtools grub-common grub-pc-bin grub-efi-amd64-bin"
+all="$build $tests $lab $installing"
 model="gcc libc6-dev make python3 spin"
 fuzz="clang libclang-rt-dev"
 vm="mmdebstrap e2fsprogs tgt qemu-block-extra"
 mapping="user-mode-linux lvm2 kmod"
+# Each release of Debian has only its own installer.
+release=$(cut -d . -f 1 /etc/debian_version 2>/dev/null || :)
+systems="mmdebstrap e2fsprogs dnsmasq-base debian-installer-$release-netboot-amd64"
 ocf="libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients"
 
 policy=/usr/sbin/policy-rc.d
@@ -100,6 +105,7 @@ fuzz) all=$fuzz ;;
 vm) all=$vm ;;
 mapping) all=$mapping ;;
 ocf) all=$ocf ;;
+systems) all=$systems ;;
 *) command= ;;
 esac
 if ! command -v dpkg-query >/dev/null; then
@@ -123,7 +129,7 @@ install)
 	install
 	;;
 *)
-	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf]" >&2
+	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems]" >&2
 	exit 2
 	;;
 esac

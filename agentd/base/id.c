@@ -10,6 +10,11 @@ struct id id_random(const struct env *env)
 	struct id id;
 
 	env_random(env, id.b, sizeof(id.b));
+	return id_of_random(id);
+}
+
+struct id id_of_random(struct id id)
+{
 	id.b[6] = (uint8_t)((id.b[6] & 0x0f) | 0x40);	/* version 4: random */
 	id.b[8] = (uint8_t)((id.b[8] & 0x3f) | 0x80);	/* RFC 4122's variant */
 	return id;

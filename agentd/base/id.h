@@ -15,6 +15,7 @@ struct id {
 #define ID_TEXT_SIZE 37		/* 8-4-4-4-12 lower-case hex, and the zero */
 
 struct id id_random(const struct env *env);	/* an RFC 4122 version 4 UUID */
+struct id id_of_random(struct id bytes);	/* the same, of random bytes that the caller has drawn */
 bool id_is_none(const struct id *id);
 bool id_equal(const struct id *a, const struct id *b);
 int id_compare(const struct id *a, const struct id *b);

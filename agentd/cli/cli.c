@@ -200,12 +200,11 @@ bool cli_read_line(struct cli *cli, char *ret, size_t size)
 	return true;
 }
 
-int cli_read_file(struct cli *cli, const char *path, size_t max, struct buf *out)
+int cli_read_bytes(struct cli *cli, const char *path, size_t max, struct buf *out)
 {
 	bool from_in = strcmp(path, "-") == 0;
 	FILE *f = from_in ? cli->io->in : fopen(path, "re");
 	char chunk[65536], verb[64];
-	struct err err;
 	bool failed;
 	size_t n;
 
@@ -219,6 +218,18 @@ int cli_read_file(struct cli *cli, const char *path, size_t max, struct buf *out
 		fclose(f);
 	if (failed || out->len > max)
 		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", verb, path, failed ? "cannot be read" : "too long");
+	return 0;
+}
+
+int cli_read_file(struct cli *cli, const char *path, size_t max, struct buf *out)
+{
+	int ret = cli_read_bytes(cli, path, max, out);
+	struct err err;
+	char verb[64];
+
+	if (ret)
+		return ret;
+	where(cli, verb, sizeof(verb));
 	if (saved_clean(out, &err) < 0)
 		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", verb, path, err.text);
 	return 0;

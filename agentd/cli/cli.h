@@ -46,6 +46,24 @@ enum cli_option {
 	OPT_LOSSES,
 	OPT_STOP,
 	OPT_TEXT,
+	OPT_MEDIA,
+	OPT_IMAGE,
+	OPT_NETBOOT,
+	OPT_OS,
+	OPT_ANSWERS,
+	OPT_USER,
+	OPT_PASSWORD_FILE,
+	OPT_SSH_KEY,
+	OPT_HOSTNAME,
+	OPT_NETWORK_CONFIG,
+	OPT_KERNEL_ARGS,
+	OPT_MEMORY,
+	OPT_VCPUS,
+	OPT_DISK_SIZE,
+	OPT_POOL,
+	OPT_BRIDGE,
+	OPT_UEFI,
+	OPT_TIMEOUT,
 	OPT_FORMAT,
 	OPT_SPARSE,
 	OPT_SHARED,
@@ -164,6 +182,8 @@ bool cli_read_line(struct cli *cli, char *ret, size_t size);
 
 /* The text of a file of at most @max bytes, after saved_clean; "-": the standard input. 0, or the exit code after it was told what is wrong. */
 int cli_read_file(struct cli *cli, const char *path, size_t max, struct buf *out);
+/* The same without saved_clean. */
+int cli_read_bytes(struct cli *cli, const char *path, size_t max, struct buf *out);
 
 /* A short pause before asking again: who follows a busy cluster stays below the agent's rate. */
 void cli_breathe(void);

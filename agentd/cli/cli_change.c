@@ -309,7 +309,7 @@ int volume_run_show(struct cli *cli)
 		show_linef(cli, "volume", "%s/%s", v.pool, v.name);
 		show_line(cli, "size", buf_cstr(&size));
 		show_linef(cli, "format", "%s%s%s", cli_str(volume, "format"), cli_bool(volume, "sparse") ? ", sparse" : "",
-			   cli_bool(volume, "shared") ? ", for several guests at a time" : "");
+			   cli_bool(volume, "read_only") ? ", an ISO that guests only read" : cli_bool(volume, "shared") ? ", for several guests at a time" : "");
 		show_line(cli, "state", buf_cstr(&state));
 		show_line(cli, "access", buf_cstr(&access));
 		volume_guests_out(&guests, volume);

@@ -4,6 +4,7 @@
 #include "facts.h"
 #include "follow.h"
 #include "guest_verbs.h"
+#include "install.h"
 #include "several.h"
 #include "show.h"
 
@@ -329,6 +330,7 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "resume", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it go on", run_resume, 0 },
 	{ "migrate", "GUEST [NODE]", 1, 2, OPT(NO_WAIT) | OPT(FORCE), "move it while it runs", guest_migrate,
 	  0 },
+	{ "install", "NAME [KEY=VALUE...]", 1, -1, INSTALL_OPTIONS, "a new guest from an ISO, a cloud image or the network", guest_install, 0 },
 	{ "stay", "GUEST", 1, 1, 0, "cancel its migration", run_stay, 0 },
 	{ "manage", "GUEST domus|pacemaker|nobody", 2, 2, 0, "say which side starts, restarts and moves it", run_manage, 0 },
 	{ "clear", "GUEST...", 1, CLI_GUESTS, 0, "forget its failures; one that was given up is tried anew", run_clear, 0 },

@@ -374,6 +374,11 @@ DOMUS_SSH='ssh -l root'. If it is empty, or ssh fails, the node is named and the
 	disk_writes, net_received_bytes and net_sent_bytes, which begin anew at a start or a migration. Each has a rate, such as cpu_us_per_s: the mean
 	over interval_us, which is the time since this node was last asked, or else the life of the process.
 
+# INSTALLING
+
+*guest install* _NAME_ *--media* _ISO_|*--image* _IMAGE_|*--netboot* _URL_ [*--sha256* _SUM_] [*--os* _NAME_] [*--ssh-key* _FILE_] [*--password-file* _FILE_] [*--user* _NAME_] [*--hostname* _NAME_] [*--answers* _FILE_] [*--network-config* _FILE_] [*--kernel-args* _TEXT_] [*--memory* _SIZE_] [*--vcpus* _N_] [*--disk-size* _SIZE_] [*--pool* _POOL_] [*--format* raw|qcow2] [*--bridge* _BRIDGE_] [*--uefi*] [*--on* _NODE_] [*--timeout* _TIME_] [*--dry-run*] [_KEY_=_VALUE_...]
+	Makes a new guest with its disk, and installs a system on it: see *domus-install*(7).
+
 # VOLUMES
 
 *volume list*
@@ -430,13 +435,15 @@ DOMUS_SSH='ssh -l root'. If it is empty, or ssh fails, the node is named and the
 *snapshot revert* _GUEST_|_POOL_/_VOLUME_ _NAME_
 	The guest must be stopped. *What was written since is lost*; later snapshots stay.
 
-*image import* _FILE_|_URL_ [_POOL_/]_NAME_ [*--format* raw|qcow2] [*--sha256* _SUM_]
+*image import* _FILE_|_URL_ [_POOL_/]_NAME_ [*--format* raw|qcow2|iso] [*--sha256* _SUM_]
 	A new volume from a file on the node that is asked: raw, qcow2, vmdk, vhd, vhdx, vdi; an archive with a disk in it (ova); any of
 	them packed with gzip, xz or zstd. For root only, since the agent reads the file. One that needs other files, is encrypted, damaged or
 	cut off is refused. So is a web page, and a file that has neither the format that its name promises nor a partition table. After a failed import
 	the next new volume may take the name. What it holds, not its size, must fit into the pool. From a web server (http, https) that node fetches it; an address
 	with a name and a password in it is refused, since it would stand in logs: write them into /etc/domus/netrc on that node (*domus-agentd*(8)). A token in the
 	address does stand in logs, and in the ledger: give one that ends soon. Give *--sha256* with what comes without TLS.
+
+	A name that ends in .iso, or *--format iso*, gives a raw volume that any number of guests may read and no guest may write. *--format raw* makes an ordinary disk of it.
 
 *image describe* _FILE_ [_POOL_/]_NAME_
 	Prints a specification for *guest define*, from the description in an .ova or .ovf, with that volume as its disk. Its network cards

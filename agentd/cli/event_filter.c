@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/mono.h"
 #include "cli.h"
+#include "text.h"
 
 #include <ctype.h>
 #include <stdlib.h>
@@ -13,21 +14,12 @@
 
 static bool read_age(const char *text, int64_t now_us, int64_t *ret_us)
 {
-	static const struct {
-		const char *name;
-		int64_t seconds;
-	} units[] = { { "s", 1 }, { "m", 60 }, { "min", 60 }, { "h", 3600 }, { "d", 86400 } };
-	char *unit;
-	int64_t n = strtoll(text, &unit, 10);
+	int64_t seconds;
 
-	if (!isdigit((unsigned char)*text) || n > 10000000)
+	if (text_parse_seconds(text, &seconds) < 0)
 		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(units); i++)
-		if (!strcmp(unit + (*unit == ' '), units[i].name)) {
-			*ret_us = now_us - n * units[i].seconds * US_PER_S;
-			return true;
-		}
-	return false;
+	*ret_us = now_us - seconds * US_PER_S;
+	return true;
 }
 
 static bool read_clock(const char *text, const char *form, int64_t now_us, int64_t *ret_us)

@@ -168,6 +168,25 @@ int text_parse_bytes(const char *s, uint64_t *ret)
 	return 0;
 }
 
+int text_parse_seconds(const char *text, int64_t *ret)
+{
+	static const struct {
+		const char *name;
+		int64_t seconds;
+	} spans[] = { { "s", 1 }, { "m", 60 }, { "min", 60 }, { "h", 3600 }, { "d", 86400 } };
+	char *unit;
+	int64_t n = strtoll(text, &unit, 10);
+
+	if (!isdigit((unsigned char)*text) || n > 10000000)
+		return -EINVAL;
+	for (size_t i = 0; i < ARRAY_SIZE(spans); i++)
+		if (!strcmp(unit + (*unit == ' '), spans[i].name)) {
+			*ret = n * spans[i].seconds;
+			return 0;
+		}
+	return -EINVAL;
+}
+
 struct text_table text_table(const char *const *headers)
 {
 	struct text_table t = { 0 };

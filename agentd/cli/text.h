@@ -26,6 +26,8 @@ void text_time(struct buf *out, int64_t us);
 
 /* "4096", "512m", "10GB", "1.5GiB": units are powers of 1024; a fraction is rounded up to 4096 bytes. 0, or -EINVAL. */
 int text_parse_bytes(const char *s, uint64_t *ret);
+/* "90s", "30min", "2h", "1d". 0, or -EINVAL. */
+int text_parse_seconds(const char *text, int64_t *ret);
 
 /* A table. Cells are made safe; a NULL or empty one shows "-". */
 struct text_table {

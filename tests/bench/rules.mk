@@ -43,6 +43,15 @@ bench-mapping:
 	+@$(MAKE) -s --no-print-directory $(B)/bin/domus-dm $(B)/bin/vmlab-storage
 	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_mapping.py
 
+# The start of a guest, a cloud image beside bare QEMU (RUNS=N pairs), and the files of other programs.
+BENCHES += bench-guest
+.PHONY: bench-guest
+bench-guest:
+	@packaging/deps.sh install systems
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_guest.py
+	@BUILD=$(abspath $(B)) $(PYTHON) tests/bench/bench_formats.py
+
 bench-policy: $(B)/bin/domus-bench-policy
 	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_policy.py
 

@@ -12,6 +12,11 @@ $(GUEST)/init: $(GUEST_SRC) tests/guest/guest.h
 	$(if $(V),,@echo "  GUEST $@")
 	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -O2 -static -s -o $@ $(GUEST_SRC)
 
+LAB_NEEDS += $(GUEST)/installer
+$(GUEST)/installer: tests/guest/installer.c
+	@mkdir -p $(@D)
+	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -O2 -static -s -o $@ $<
+
 $(GUEST_CACHE)/package: | tests/guest/kernel.py
 	$(if $(V),,@echo "  FETCH $@")
 	$(Q)$(PYTHON) tests/guest/kernel.py fetch $(@D)

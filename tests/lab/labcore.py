@@ -131,6 +131,8 @@ class Node(Place):
         for folder in ("mnt", "etc", "lib/corosync", "lib/domus", "lib/pacemaker", "log/corosync"):
             (self.folder / folder).mkdir(parents=True, exist_ok=True)
         (self.folder / "etc/corosync.conf").write_text(corosync_conf)
+        if Path("/var/lib/usbutils").is_dir():      # libosinfo reads its usb.ids
+            shutil.copytree("/var/lib/usbutils", self.folder / "lib/usbutils", dirs_exist_ok=True)
 
     def boot(self) -> None:
         """Switches the node on: fresh namespaces, an empty /run, corosync and the agent."""

@@ -20,9 +20,17 @@ BENCHES += bench-lab
 bench-lab: $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/bench_lab.py
 
+# Real systems under an emulated processor take minutes. Not a part of make check.
+.PHONY: check-install
+check-install:
+	@packaging/deps.sh install systems
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider \
+		--basetemp=$(abspath $(B))/pytest-install $(if $K,-k "$K") tests/lab/real_systems.py
+
 # Node machines: emulated computers with device-mapper, LVM and watchdogs. Not a part of make check.
 #	make check-vm [K=watchdog]	all of their tests, or those whose names hold a word
-VM_TESTS := tests/lab/vmlab_machines.py tests/lab/vmlab_lvm.py tests/lab/vmlab_reserve.py tests/lab/vmlab_multipath.py tests/lab/vmlab_lockd.py tests/lab/vmlab_cluster.py tests/lab/vmlab_guest.py
+VM_TESTS := tests/lab/vmlab_machines.py tests/lab/vmlab_lvm.py tests/lab/vmlab_reserve.py tests/lab/vmlab_multipath.py tests/lab/vmlab_lockd.py tests/lab/vmlab_cluster.py tests/lab/vmlab_guest.py tests/lab/vmlab_install.py
 VM_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-dm) $(B)/bin/vmlab-storage $(B)/bin/vmlab-writer \
 	$(B)/guest/vmlinux $(B)/guest/initrd.img
 PROGRAMS += vmlab-storage

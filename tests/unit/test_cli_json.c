@@ -144,6 +144,8 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 	buf_printf(&line, "%s %s", noun->name, verb->name);
 	if (!strcmp(buf_cstr(&line), "resource probe")) /* needs a process: test_ocf.py has one */
 		return;
+	if (!strcmp(buf_cstr(&line), "guest install")) /* runs tools: see test_install.py */
+		return;
 	add_arguments(verb, &line);
 	buf_str(&line, verb->options & OPT(YES) ? " --json --yes" : " --json");
 	expect_json(buf_cstr(&line));

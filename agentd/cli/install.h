@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus guest install, and what its steps share. Each step returns 0, or the exit code after it has
+ * told why. */
+#ifndef DOMUS_CLI_INSTALL_H
+#define DOMUS_CLI_INSTALL_H
+
+#include "made.h"
+
+#include "install/disc.h"
+#include "install/iso.h"
+
+#define INSTALL_OPTIONS \
+	(OPT(MEDIA) | OPT(IMAGE) | OPT(NETBOOT) | OPT(OS) | OPT(ANSWERS) | OPT(USER) | \
+	 OPT(PASSWORD_FILE) | OPT(SSH_KEY) | OPT(HOSTNAME) | OPT(NETWORK_CONFIG) | \
+	 OPT(KERNEL_ARGS) | OPT(MEMORY) | OPT(VCPUS) | OPT(DISK_SIZE) | OPT(FORMAT) | OPT(POOL) | \
+	 OPT(BRIDGE) | OPT(UEFI) | OPT(TIMEOUT) | OPT(SHA256) | OPT(ON) | OPT(NO_WAIT) | \
+	 OPT(DRY_RUN))
+
+cli_fn guest_install;
+
+struct install_source {
+	enum cli_option option; /* OPT_MEDIA, OPT_IMAGE or OPT_NETBOOT */
+	const char *given;
+	char *place; /* a URL or an absolute path; NULL: a volume that this program cannot read */
+	bool is_volume;
+	struct volume_name volume; /* the given one, or the one that an ISO's file becomes */
+	struct iso iso;
+};
+
+struct install {
+	struct cli *cli;
+	const char *name;
+	struct scratch scratch;
+	struct install_source source;
+	json_t *pools;  /* as pool.list gives them */
+	json_t *system; /* as domus-osinfo gives it */
+	json_t *spec;
+
+	struct login login;
+	struct buf answers, network;   /* the files' content; empty: there is none */
+	const struct answers_way *way; /* NULL: a person answers */
+	struct disc_layout installer;  /* its kernel is NULL unless the disc boots */
+
+	struct volume_name disk, disc; /* the disc's name is "" if none is needed */
+	uint64_t disk_bytes;
+	int64_t timeout_s; /* 0: none */
+	made_volumes made;
+	bool stays; /* the guest exists and keeps its volumes, also after a failure */
+};
+
+typedef int install_fn(struct install *in);
+
+/* These steps leave the cluster as it is. */
+install_fn install_read_answers, install_find_source, install_find_system, install_settle_answers,
+	install_make_spec, install_make_disc;
+/* These change it. */
+install_fn install_make_volumes, install_run;
+
+#define install_error(in, code, ...) cli_error((in)->cli, code, "guest install: " __VA_ARGS__)
+/* Tells @err, about @what if that is not NULL. -EINVAL is a fault of usage. */
+int install_fail(struct install *in, const char *what, const struct err *err);
+/* One line of progress; with --json it goes to the standard error. */
+void install_say(struct install *in, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* An order whose answer is of no interest. Takes over @params. */
+int install_order(struct install *in, enum method method, json_t *params);
+/* Has the agent write @v to @path. */
+int install_export(struct install *in, const struct volume_name *v, const char *path);
+/* The folder of a pool of files; NULL for any other. */
+const char *install_pool_folder(const struct install *in, const char *pool);
+
+#endif

@@ -1,0 +1,182 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The answers of an installation: from a person's files to the disc that carries them. */
+#include "install.h"
+
+#include "base/mem.h"
+#include "base/url.h"
+#include "install/given.h"
+
+#include <string.h>
+
+#define FILE_MAX     (4 * 1024 * 1024)
+#define UNATTENDED_S (4 * 3600)
+
+typedef int login_fn(struct login *l, const char *file, struct err *ret_err);
+
+static int read_file(struct install *in, enum cli_option option, struct buf *out)
+{
+	const char *path = in->cli->options[option];
+	struct err err;
+	int ret = path ? cli_read_bytes(in->cli, path, FILE_MAX, out) : 0;
+
+	if (ret || !path)
+		return ret;
+	if (given_clean(out, &err) < 0)
+		return install_fail(in, path, &err);
+	return 0;
+}
+
+static int read_login_file(struct install *in, enum cli_option option, login_fn *take)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+	int ret = read_file(in, option, &text);
+	struct err err;
+
+	if (ret == 0 && text.len && take(&in->login, text.data, &err) < 0)
+		return install_fail(in, in->cli->options[option], &err);
+	return ret;
+}
+
+static bool has_login(const struct install *in)
+{
+	return cli_flag(in->cli, OPT_PASSWORD_FILE) || cli_flag(in->cli, OPT_SSH_KEY);
+}
+
+int install_read_answers(struct install *in)
+{
+	const char *const *given = in->cli->options;
+	bool is_image = in->source.option == OPT_IMAGE;
+	struct err err;
+
+	if (!has_login(in) && is_image && !given[OPT_ANSWERS])
+		return install_error(in, EXIT_USAGE,
+				     "a cloud image has no password: give --ssh-key, "
+				     "--password-file or --answers");
+	if (!has_login(in) && !is_image && (given[OPT_USER] || given[OPT_HOSTNAME]))
+		return install_error(in, EXIT_USAGE,
+				     "--user and --hostname are for Domus's own answers, which "
+				     "need --ssh-key or --password-file");
+	if ((has_login(in) || is_image) &&
+	    (login_set_hostname(&in->login, given[OPT_HOSTNAME] ?: in->name, &err) < 0 ||
+	     login_set_user(&in->login, given[OPT_USER] ?: "domus", &err) < 0))
+		return install_fail(in, NULL, &err);
+	return read_login_file(in, OPT_PASSWORD_FILE, login_set_password) ?: read_login_file(in, OPT_SSH_KEY, login_add_keys)
+		?: read_file(in, OPT_ANSWERS, &in->answers) ?: read_file(in, OPT_NETWORK_CONFIG, &in->network);
+}
+
+static int fetch_installer(struct install *in)
+{
+	const struct disc_layout hint = { cli_str(in->system, "kernel"),
+					  cli_str(in->system, "initrd"), ANSWERS_OTHER, NULL };
+	struct err err;
+
+	if (in->installer.kernel)
+		return 0;
+	if (!in->source.place)
+		return install_error(in, EXIT_REFUSED,
+				     "the installer's kernel cannot be read from volume %s now: "
+				     "give the ISO's file",
+				     in->source.given);
+	if (disc_add_kernel(&in->scratch, in->source.place, *hint.kernel ? &hint : NULL,
+			    &in->installer, &err) < 0)
+		return install_fail(in, in->source.given, &err);
+	return 0;
+}
+
+static enum answers_kind kind_of(const struct install *in)
+{
+	enum answers_kind kind = answers_of_distro(cli_str(in->system, "distro"));
+
+	if (in->source.option == OPT_IMAGE)
+		return ANSWERS_CLOUD_INIT;
+	if (in->installer.kernel && in->installer.answers != ANSWERS_OTHER)
+		kind = in->installer.answers;
+	return answers_of_text(buf_cstr(&in->answers), kind);
+}
+
+static const char *tree_of(const struct install *in)
+{
+	return in->source.option == OPT_NETBOOT && url_is(in->source.place) ? in->source.place : "";
+}
+
+static int choose_way(struct install *in)
+{
+	in->way = &answers_ways[kind_of(in)];
+	if (has_login(in) && !in->way->write)
+		return install_error(in, EXIT_USAGE,
+				     "Domus has no answers for this system: give yours with "
+				     "--answers, or name the system with --os");
+	if (has_login(in))
+		in->way->write(&in->login, tree_of(in), &in->answers);
+	in->timeout_s = in->timeout_s ?: UNATTENDED_S;
+	return in->way->kernel_args ? fetch_installer(in) : 0;
+}
+
+int install_settle_answers(struct install *in)
+{
+	int ret = 0;
+
+	if (in->source.option == OPT_NETBOOT || cli_flag(in->cli, OPT_KERNEL_ARGS))
+		ret = fetch_installer(in);
+	if (ret == 0 && (has_login(in) || in->answers.len))
+		ret = choose_way(in);
+	STRCPY(in->disc.pool, in->disk.pool);
+	if (in->way || in->installer.kernel)
+		snprintf(in->disc.name, sizeof(in->disc.name), "%s-%s", in->name,
+			 in->source.option == OPT_IMAGE ? "seed" : "answers");
+	return ret;
+}
+
+/* cloud-init prefers the identity that QEMU shows it. Other readers of a seed take this one. */
+static int add_seed(struct install *in, struct err *ret_err)
+{
+	_cleanup_(buf_free) struct buf meta = { 0 };
+	int rc;
+
+	buf_printf(&meta, "{\"instance-id\": \"%s\", \"local-hostname\": \"%s\"}\n",
+		   cli_str(in->spec, "uuid"),
+		   in->login.hostname[0] ? in->login.hostname : in->name);
+	rc = disc_add_file(&in->scratch, "meta-data", &meta, ret_err);
+	if (rc == 0 && in->network.len)
+		rc = disc_add_file(&in->scratch, "network-config", &in->network, ret_err);
+	return rc;
+}
+
+static int add_answers(struct install *in, struct err *ret_err)
+{
+	const char *file = in->way->file ?: basename(in->cli->options[OPT_ANSWERS]);
+	int rc = disc_add_file(&in->scratch, file, &in->answers, ret_err);
+
+	if (rc == 0 && in->way->in_initrd && in->installer.kernel)
+		rc = disc_add_to_initrd(&in->scratch, file, &in->answers, ret_err);
+	if (rc == 0 && !strcmp(in->way->label, "CIDATA"))
+		rc = add_seed(in, ret_err);
+	return rc;
+}
+
+static int write_disc(struct install *in, struct err *ret_err)
+{
+	const char *label = in->way ? in->way->label : "DOMUS";
+	_cleanup_(buf_free) struct buf args = { 0 };
+
+	if (!in->installer.kernel)
+		return disc_make(&in->scratch, label, ret_err);
+	buf_str(&args, "console=ttyS0,115200");
+	if (in->installer.tree_arg && *tree_of(in))
+		buf_printf(&args, " %s%s", in->installer.tree_arg, tree_of(in));
+	if (in->way && in->way->kernel_args)
+		buf_printf(&args, " %s", in->way->kernel_args);
+	buf_printf(&args, " %s", in->cli->options[OPT_KERNEL_ARGS] ?: "");
+	return disc_make_bootable(&in->scratch, label, args.data,
+				  !strcmp(cli_str(in->spec, "firmware"), "uefi"), ret_err);
+}
+
+int install_make_disc(struct install *in)
+{
+	struct err err;
+
+	if (in->disc.name[0] &&
+	    ((in->way && add_answers(in, &err) < 0) || write_disc(in, &err) < 0))
+		return install_fail(in, NULL, &err);
+	return 0;
+}

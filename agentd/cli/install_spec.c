@@ -1,0 +1,229 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The definition of a new guest: what its system needs, and then what the person has said. */
+#include "install.h"
+
+#include "base/mem.h"
+#include "definition.h"
+#include "settings.h"
+#include "text.h"
+
+#include <glob.h>
+#include <string.h>
+#include <sys/param.h>
+
+#define MEMORY_UNKNOWN_MIB 2048
+#define MEMORY_LEAST_MIB   1024
+#define DISK_LEAST_MIB     (20 * 1024)
+
+static void set_text(json_t *object, const char *key, const char *value)
+{
+	json_object_set_new(object, key, json_string(value));
+}
+
+static bool is_windows(const struct install *in)
+{
+	return !strcmp(cli_str(in->system, "distro"), "win");
+}
+
+/* An ISO that nothing is known of gets devices that need no special drivers. */
+static bool has_virtio(const struct install *in)
+{
+	return in->source.option != OPT_MEDIA ||
+	       (cli_bool(in->system, "virtio") && !is_windows(in));
+}
+
+static bool is_old(const struct install *in)
+{
+	return in->source.option == OPT_MEDIA && json_is_false(json_object_get(in->system, "q35"));
+}
+
+/* With a uuid of its own the definition cannot replace a guest that was made meanwhile. */
+static void set_uuid(json_t *spec)
+{
+	char text[ID_TEXT_SIZE];
+	struct id uuid;
+
+	arc4random_buf(&uuid, sizeof(uuid));
+	uuid = id_of_random(uuid);
+	set_text(spec, "uuid", id_text(&uuid, text));
+}
+
+static void set_machine(struct install *in)
+{
+	const struct iso *iso = &in->source.iso;
+	bool needs_uefi = cli_bool(in->system, "uefi");
+
+	json_object_set_new(
+		in->spec, "memory_mib",
+		json_integer(MAX(cli_int(in->system, "memory_mib") ?: MEMORY_UNKNOWN_MIB,
+				 MEMORY_LEAST_MIB)));
+	json_object_set_new(in->spec, "vcpus", json_integer(MAX(cli_int(in->system, "vcpus"), 1)));
+	if (*cli_str(in->system, "os"))
+		set_text(in->spec, "os", cli_str(in->system, "os"));
+	if (needs_uefi || cli_flag(in->cli, OPT_UEFI) || (iso->uefi && !iso->bios))
+		set_text(in->spec, "firmware", "uefi");
+	else if (is_old(in))
+		set_text(in->spec, "machine", "pc");
+	if (is_windows(in))
+		json_object_update_new(in->spec,
+				       json_pack("{s:s, s:b, s:b}", "clock", "local", "secure_boot",
+						 needs_uefi, "tpm", needs_uefi));
+	if (in->source.option == OPT_MEDIA)
+		json_object_set_new(in->spec, "tablet", json_true());
+}
+
+static json_t *add_drive(json_t *spec, const char *list, const struct volume_name *v)
+{
+	json_t *drive = json_pack("{s:s, s:s}", "pool", v->pool, "volume", v->name);
+
+	if (!json_object_get(spec, list))
+		json_object_set_new(spec, list, json_array());
+	json_array_append_new(json_object_get(spec, list), drive);
+	return drive;
+}
+
+/* The seed is a disk, since Debian's cloud kernel has no driver for SATA drives. */
+static void set_seed(struct install *in)
+{
+	json_object_set_new(add_drive(in->spec, "disks", &in->disc), "readonly", json_true());
+	json_object_set_new(in->spec, "cloud_init", json_true());
+	if (cli_flag(in->cli, OPT_HOSTNAME))
+		set_text(in->spec, "hostname", in->login.hostname);
+}
+
+static void set_drives(struct install *in)
+{
+	json_t *disk = add_drive(in->spec, "disks", &in->disk);
+
+	if (!has_virtio(in))
+		set_text(disk, "bus", *cli_str(in->spec, "machine") ? "ide" : "sata");
+	if (in->source.option == OPT_MEDIA)
+		add_drive(in->spec, "cdroms", &in->source.volume);
+	if (in->source.option == OPT_IMAGE)
+		set_seed(in);
+	else if (in->disc.name[0])
+		add_drive(in->spec, "cdroms", &in->disc);
+	if (in->source.option == OPT_MEDIA && in->installer.kernel)
+		json_object_set_new(in->spec, "boot",
+				    json_pack("[s, s, s]", "disk", "cdrom1", "cdrom0"));
+}
+
+/* Appends the names of this host's bridges, and counts them. */
+static size_t list_bridges(struct buf *names)
+{
+	glob_t found = { 0 };
+	size_t n;
+
+	glob("/sys/class/net/*/bridge", 0, NULL, &found);
+	for (n = 0; n < found.gl_pathc; n++) {
+		*strrchr(found.gl_pathv[n], '/') = '\0';
+		buf_printf(names, "%s%s", n ? ", " : "", basename(found.gl_pathv[n]));
+	}
+	globfree(&found);
+	return n;
+}
+
+static int set_card(struct install *in)
+{
+	const char *bridge = in->cli->options[OPT_BRIDGE];
+	const char *model = has_virtio(in) ? "virtio" : is_old(in) ? "e1000" : "e1000e";
+	_cleanup_(buf_free) struct buf bridges = { 0 };
+
+	if (!bridge && list_bridges(&bridges) > 1)
+		return install_error(in, EXIT_USAGE,
+				     "this host has several bridges (%s): choose one with "
+				     "--bridge, or say --bridge none",
+				     bridges.data);
+	bridge = bridge ?: bridges.data;
+	if (!bridge)
+		install_say(in, "this host has no bridge, so the guest gets no network card");
+	else if (strcmp(bridge, "none"))
+		json_object_set_new(in->spec, "nics",
+				    json_pack("[{s:s, s:s}]", "bridge", bridge, "model", model));
+	return 0;
+}
+
+/* "disk.bus=scsi" and "nic.vlan=7" are about the one disk and the one card. */
+static int apply_word(struct install *in, const char *word)
+{
+	json_t *disk = json_array_get(json_object_get(in->spec, "disks"), 0);
+	json_t *card = json_array_get(json_object_get(in->spec, "nics"), 0);
+	struct err err;
+	int rc;
+
+	if (!strncmp(word, "disk.", 5) && disk)
+		rc = settings_apply_to(spec_disk_keys, disk, word + 5, &err);
+	else if (!strncmp(word, "nic.", 4) && card)
+		rc = settings_apply_to(spec_nic_keys, card, word + 4, &err);
+	else
+		rc = settings_apply(in->spec, word, &err);
+	return rc < 0 ? install_error(in, EXIT_USAGE, "%s", err.text) : 0;
+}
+
+static int apply_option(struct install *in, enum cli_option option)
+{
+	_cleanup_(buf_free) struct buf word = { 0 };
+
+	if (!cli_flag(in->cli, option))
+		return 0;
+	buf_printf(&word, "%s=%s", cli_options[option].name + strlen("--"),
+		   in->cli->options[option]);
+	return apply_word(in, word.data);
+}
+
+/* Why this guest could never be installed; NULL: it can. */
+static const char *obstacle(const struct install *in, const struct guest_spec *spec)
+{
+	const struct iso *iso = &in->source.iso;
+
+	if (strcmp(spec->name, in->name) || !spec->disks.n ||
+	    strcmp(spec->disks.v[0].pool, in->disk.pool) ||
+	    strcmp(spec->disks.v[0].volume, in->disk.name))
+		return "the guest's name and its disk follow from NAME and --pool";
+	if (spec->kernel)
+		return "a guest with a \"kernel\" never boots from its disk: see --netboot";
+	if (in->installer.kernel)
+		return spec->secure_boot
+			       ? "Secure Boot refuses the loader by which Domus starts this "
+				 "installer: install with --uefi, then set secure_boot=on"
+			       : NULL;
+	if (spec->firmware == SPEC_UEFI)
+		return iso->bios && !iso->uefi ? "this ISO does not boot under UEFI" : NULL;
+	return iso->uefi && !iso->bios ? "this ISO boots under UEFI only" : NULL;
+}
+
+static int check_spec(struct install *in)
+{
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	_cleanup_(buf_free) struct buf size = { 0 };
+	struct err err;
+
+	if (definition_parse(in->spec, &spec, &err) < 0)
+		return install_error(in, EXIT_USAGE, "%s", err.text);
+	if (obstacle(in, spec))
+		return install_error(in, EXIT_USAGE, "%s", obstacle(in, spec));
+	text_bytes(&size, in->disk_bytes);
+	install_say(in, "%s: memory %u MiB, vcpus %u, disk %s, %s, bridge %s, answers: %s",
+		    in->name, spec->memory_mib, spec->vcpus, size.data,
+		    spec->firmware == SPEC_UEFI ? "UEFI" : "BIOS",
+		    spec->nics.n ? spec->nics.v[0].bridge : "none",
+		    in->way ? in->way->name : "none");
+	return 0;
+}
+
+int install_make_spec(struct install *in)
+{
+	int ret;
+
+	if (!in->disk_bytes)
+		in->disk_bytes = (uint64_t)MAX(cli_int(in->system, "disk_mib"), DISK_LEAST_MIB)
+				 << 20;
+	in->spec = json_pack("{s:s}", "name", in->name);
+	set_uuid(in->spec);
+	set_machine(in);
+	set_drives(in);
+	ret = set_card(in) ?: apply_option(in, OPT_MEMORY) ?: apply_option(in, OPT_VCPUS);
+	for (int i = 1; ret == 0 && i < in->cli->n_args; i++)
+		ret = apply_word(in, in->cli->args[i]);
+	return ret ?: check_spec(in);
+}

@@ -1,0 +1,130 @@
+domus-install(7)
+
+# NAME
+
+domus-install - a new guest from an ISO, a cloud image or the network
+
+# SYNOPSIS
+
+*domus guest install* _NAME_ *--media* _ISO_|*--image* _IMAGE_|*--netboot* _URL_ [_OPTION_...] [_KEY_=_VALUE_...]
+
+# DESCRIPTION
+
+The command makes a disk and a definition that suit the system, starts the guest, and waits until the guest boots from its disk. Run it as root, on any node.
+
+```
+domus guest install web1 --image debian-13-genericcloud-amd64.qcow2 --ssh-key key.pub
+domus guest install db1 --media debian-13.1.0-amd64-netinst.iso --password-file pw --memory 4G
+domus guest install desk --media Win11.iso --os win11 --answers autounattend.xml
+domus guest install try --netboot https://deb.debian.org/debian/dists/stable
+```
+
+# SOURCES
+
+*--media* _ISO_
+	A file of this node, or a volume. A file becomes a volume that is named after the file and a sum of its first MiB; the next installation from that ISO finds it there. *domus image import* makes such a volume of a file or URL that ends in .iso, or with *--format iso*. Any number of guests can have it in their drives, and no guest can write it.
+
+	A volume of a volume group is copied to _$TMPDIR_ (default _/var/tmp_) to be looked at. While a guest runs with it, only its name tells its system, and its kernel cannot be read: then give the file.
+
+*--image* _IMAGE_
+	A cloud image: a file, a URL or a volume. The guest gets a copy, grown to the disk's size, and the NoCloud seed _NAME_-seed as a read-only disk. The command ends when the guest runs; cloud-init needs some seconds more. The seed stays, with the password's hash if you gave one, since cloud-init reads it at each boot.
+
+*--netboot* _URL_
+	An installer's tree on a web server, or a folder. Domus fetches kernel and initrd, and checks no signature: prefer https. For Debian give _MIRROR_/dists/_SUITE_. For Fedora, its relatives and SUSE give the folder that holds _images/pxeboot_ or _boot/x86\_64/loader_. Any folder with _linux_ and _initrd.gz_, or with _vmlinuz_ and _initrd.img_, will do too.
+
+*--sha256* _SUM_
+	Refuses an ISO or an image with another checksum.
+
+# THE GUEST
+
+Domus asks libosinfo which system the source holds, and what that system needs. If the host's database is too old, Domus takes the newest known system of the family that the ISO's label or the file's name shows, and says so. Windows and unknown ISOs get SATA and an Intel card, which need no extra drivers. Windows 11 gets UEFI, Secure Boot and a TPM.
+
+*--os* _NAME_
+	The system: debian12, ubuntu24.04, rocky9, win11, or generic. The ISOs of Windows 10 and 11 have the same label, so name these.
+
+*--memory* _SIZE_, *--vcpus* _N_, *--disk-size* _SIZE_
+	Default: what libosinfo recommends, and at least 1G, 1 and 20G.
+
+*--pool* _POOL_, *--format* raw|qcow2
+	Default: the only pool, or else "default". The disk is a sparse qcow2 file in a folder, and raw in a volume group.
+
+*--bridge* _BRIDGE_|none
+	Default: this host's only bridge. On a host with several bridges you have to choose.
+
+*--uefi*
+	UEFI instead of a BIOS. An ISO that boots in no other way gets it by itself.
+
+_KEY_=_VALUE_
+	As for *domus guest set*. Keys of the disk and the card have a prefix: *tpm=on disk.bus=scsi nic.vlan=7*.
+
+*--on* _NODE_
+	The node of the first start.
+
+*--dry-run*
+	Prints the definition and Domus's answers, and makes nothing.
+
+# ANSWERS
+
+Without answers you answer the installer yourself: by *domus guest vnc* for an ISO, by *domus guest console* for *--netboot*.
+
+With a key or a password Domus writes the answers: the whole disk, English, UTC, DHCP, an ssh server, root locked, and one user with sudo. Debian takes its packages from the mirror of *--netboot*, or else from deb.debian.org. For anything else, edit what *--dry-run* prints and give it with *--answers*. All files may be saved on Windows.
+
+*--ssh-key* _FILE_
+	One or more public keys, as OpenSSH or PuTTY saves them.
+
+*--password-file* _FILE_
+	One line: the password, or its hash. "-" is the standard input. Only the hash leaves the command. A user without a password needs none for sudo.
+
+*--user* _NAME_, *--hostname* _NAME_
+	Default: domus, and the guest's name.
+
+*--answers* _FILE_
+	Your own file. Its content shows its kind; if it does not, the system does.
+
+*--network-config* _FILE_
+	For *--image*: cloud-init's network settings, for a network without DHCP.
+
+*--kernel-args* _TEXT_
+	More words for the installer's kernel.
+
+The answers lie on a small ISO, the volume _NAME_-answers:
+
+```
+KIND          DOMUS WRITES IT  LABEL   FILE              DOMUS BOOTS THE KERNEL
+preseed       yes              DOMUS   preseed.cfg       yes, with the file in its initrd
+kickstart     yes              OEMDRV  ks.cfg            no
+autoinstall   yes (Ubuntu)     CIDATA  user-data         yes
+cloud-init    yes              CIDATA  user-data         no
+AutoYaST      no               OEMDRV  autoinst.xml      yes
+autounattend  no               DOMUS   autounattend.xml  no
+any other     no               OEMDRV  its own name      no
+```
+
+Domus also boots the kernel for *--netboot* and *--kernel-args*. The installer then talks on the serial console, and Secure Boot has to stay off until the end. Under UEFI a Windows ISO waits for a key: see *domus guest send-key*.
+
+The tests run cloud-init up to a login, and Debian's installer up to its first answers. No real installer has been run with the other kinds.
+
+# HOW AN INSTALLATION ENDS
+
+The guest boots from its disk first and from the CD second. The ledger marks it as being installed, and *domus guest show* tells the phase. The cluster does the following by itself, also after *--no-wait* or when the terminal has gone.
+
+The installer reboots or powers off, or you reboot or reset the guest
+	The installation is *done*. The guest stands still until the ledger knows that, and then starts from its disk. The ISO stays in its drive.
+
+The node is lost, or is shut down without a migration
+	The installation begins anew on an empty disk, at most twice. The installer may have ended unseen, so Domus wipes nothing: the old disk is kept as the volume _NAME_-unfinished-_NUMBER_. The pool needs room for both until you delete that volume.
+
+You stop the guest, or it crashes
+	The installation is *stopped*, or has *failed*. The guest stays stopped, with its disk as it is.
+
+At each end the answers leave their drive, and their volume is overwritten and deleted.
+
+The waiting command gives up at Ctrl-C, at SIGTERM, when the guest cannot start, and after *--timeout* _TIME_ (90s, 30min, 2h; default: 4h with answers, none without). It then removes the guest and the volumes that it has made, unless the installation is done by then.
+
+# PACKAGES
+
+The node that runs the command needs osinfo-db and xorriso. To boot a kernel it needs grub-common, grub-pc-bin, grub-efi-amd64-bin and mtools too, and curl for a URL.
+
+# SEE ALSO
+
+*domus*(8), *domus-hypervisor*(7), *domus-storage*(7)

@@ -1,0 +1,9 @@
+# SPDX-License-Identifier: Apache-2.0
+# The files of an installation. The command line uses this room; the agent does not.
+ROOMS += install
+install.dir := agentd/install
+install.may := base
+install.pkg := jansson libcrypto libcrypt
+install.adapters := %
+install.units := answers login iso
+MANUALS += agentd/install/install.7.scd

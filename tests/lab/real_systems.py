@@ -1,0 +1,52 @@
+# SPDX-License-Identifier: Apache-2.0
+"""`guest install` with real systems: Debian's installer, and a cloud image. The guests have no route out of the lab."""
+
+from pathlib import Path
+
+import pytest
+
+from installkit import BOOT_S, cloud_image, make_key, serve_dhcp, ssh
+from labkit import PYTHON, wait_for
+from labtext import SWITCH_ADDRESS
+
+
+@pytest.fixture(scope="module", autouse=True)
+def dhcp(formed):
+    serve_dhcp(formed.lab)
+
+
+def test_debians_installer_takes_our_answers(cluster, tmp_path):
+    """The installer asks the lab's mirror for its release only after language, keyboard, network, hostname and mirror are answered."""
+    images = tmp_path / "mirror/dists/lab/main/installer-amd64/current/images"
+    images.mkdir(parents=True)
+    (images / "netboot").symlink_to(max(Path("/usr/lib/debian-installer/images").glob("*/amd64/text")))
+    switch = cluster.lab.switch
+    switch.start("mirror.log", PYTHON, "-u", "-m", "http.server", "-b", SWITCH_ADDRESS, "-d", str(tmp_path), "8000")
+    log = switch.folder / "mirror.log"
+    wait_for(lambda: "Serving" in log.read_text(), 30, "no mirror")
+    cluster.ask("guest", "install", "real", "--netboot", f"http://{SWITCH_ADDRESS}:8000/mirror/dists/lab", "--no-wait",
+                "--ssh-key", f"{make_key(tmp_path)}.pub", "--memory", "1G",
+                "--kernel-args", f"no_timer_check netcfg/no_default_route=true netcfg/get_nameservers={SWITCH_ADDRESS}")
+    try:
+        wait_for(lambda: "/Release " in log.read_text(), BOOT_S, "the installer has not asked the mirror", 1)
+    finally:
+        cluster.ask("guest", "stop", "real", "--now")
+
+
+def test_cloud_image_and_its_clone(cluster, build, tmp_path):
+    def ask(name, command):
+        return ssh(cluster.lab, key, cluster.guest(name)["spec"]["nics"][0]["mac"], command).splitlines()
+
+    key, identity = make_key(tmp_path), "hostname; cut -d' ' -f2 /etc/ssh/ssh_host_ed25519_key.pub"
+    (tmp_path / "password").write_bytes(b"top secret\r\n")
+    cluster.ask("guest", "install", "web1", "--image", str(cloud_image.get(build)), "--ssh-key", f"{key}.pub",
+                "--password-file", f"{tmp_path}/password", "--hostname", "shop", "--disk-size", "3G", timeout=BOOT_S)
+    name, host_key = ask("web1", identity)
+    assert name == "shop"
+    assert ask("web1", "echo $SHELL; echo top secret | sudo -S blockdev --getsize64 /dev/vda; sync") == ["/bin/bash", str(3 << 30)]
+
+    cluster.ask("guest", "stop", "web1", "--now")
+    cluster.ask("guest", "clone", "web1", "web2", timeout=BOOT_S)
+    cluster.ask("guest", "start", "web2")
+    name, other_key = ask("web2", identity)
+    assert name == "web2" and other_key != host_key
