@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/saved.h"
+#include "phrasebook.h"
 #include "several.h"
 #include "text.h"
 
@@ -405,6 +406,8 @@ static int run_help(struct cli *cli)
 	const char *word = cli->n_args > 1 ? cli->args[1] : NULL;
 	const struct cli_noun *noun = word ? noun_find(word) : NULL;
 
+	if (word && phrasebook_print(cli->io->out, word))
+		return 0;
 	if (word && !noun && strcmp(word, "help") != 0)
 		return usage_error(cli, "unknown command", word);
 	if (noun)
@@ -429,6 +432,19 @@ static int run(struct cli *cli)
 	return EXIT_USAGE;
 }
 
+/* Comes before the options, which are the other program's too. 0: the verb is not foreign. */
+static int answer_foreign_verb(struct cli *cli, int argc, char **argv)
+{
+	const struct cli_noun *noun = argc > 1 ? noun_find(argv[1]) : NULL;
+	int at = noun ? 2 : 1;
+	const char *ours;
+
+	if (at >= argc || (noun && (noun->verbs != cli_guest_verbs || verb_find(noun, argv[at]))))
+		return 0;
+	ours = phrasebook_find(argv[at]);
+	return ours ? cli_error(cli, EXIT_USAGE, "unknown command \"%s\": here that is: domus %s", argv[at], ours) : 0;
+}
+
 int cli_main(int argc, char **argv, const struct cli_io *io)
 {
 	struct cli cli = { .io = io };
@@ -439,7 +455,7 @@ int cli_main(int argc, char **argv, const struct cli_io *io)
 		fprintf(io->out, "domus %s\n", DOMUS_VERSION);
 		return 0;
 	}
-	r = take_args(&cli, argc, argv);
+	r = answer_foreign_verb(&cli, argc, argv) ?: take_args(&cli, argc, argv);
 	args = cli.args;
 	if (r == 0)
 		r = run(&cli);

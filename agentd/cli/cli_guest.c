@@ -16,7 +16,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SPEC_MAX        (64 * 1024) /* bounds what we read; the agent takes less */
 #define START_TIMEOUT_S 180
 #define STOP_MARGIN_S   60      /* beyond what the guest itself may take */
 #define NO_PLACE_US     5000000 /* stands still for so long: tell why, do not wait on */
@@ -228,15 +227,11 @@ static int run_resume(struct cli *cli)
 /* The name that the agent read in the specification goes to @ret_name. */
 static int define(struct cli *cli, char *ret_name, size_t size)
 {
-	_cleanup_(buf_free) struct buf text = { 0 };
-	struct reply r = { 0 };
-	int ret = cli_read_file(cli, cli->args[0], SPEC_MAX, &text);
+	struct reply r;
+	int ret = guest_define_file(cli, &r);
 
-	if (ret)
-		return ret;
-	ret = definition_send(cli, buf_cstr(&text), text.len, &r);
 	snprintf(ret_name, size, "%s", cli_str(r.result, "name"));
-	if (ret == 0 && strcmp(cli->verb->name, "define") == 0 && !cli_json(cli, &r))
+	if (r.result && strcmp(cli->verb->name, "define") == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s is defined; start it with: domus guest start %s\n",
 			ret_name, ret_name);
 	reply_clear(&r);
@@ -314,9 +309,9 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "rename", "GUEST NEW", 2, 2, OPT(FORCE), "give a stopped guest another name", run_rename, 0 },
 	{ "clone", "GUEST NEW [KEY=VALUE...]", 2, -1, OPT(THIN) | OPT(SNAPSHOT), "a copy of a stopped guest, with an identity of its own", guest_clone, 0 },
 	{ "delete", "GUEST...", 1, CLI_GUESTS, OPT(DISKS) | OPT(YES) | OPT(FORCE), "undefine it; with --disks its data goes too", guest_delete, 0 },
-	{ "define", "FILE|-", 1, 1, OPT(FORCE),
-	  "make a guest of a specification, or change one that is stopped", run_define, 0 },
-	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "define and start", run_create, 0 },
+	{ "define", "FILE|-", 1, 1, OPT(FORCE) | OPT(DRY_RUN) | FOREIGN_OPTIONS,
+	  "make a guest, or change a stopped one: JSON, xl, libvirt, Proxmox, .vmx, OVF", run_define, 0 },
+	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE) | FOREIGN_OPTIONS, "define and start", run_create, 0 },
 	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(FORCE), "forget a guest that is stopped", run_undefine, 0 },
 	{ "start", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "let it run, on the best node", run_start,
 	  0 },
@@ -338,6 +333,7 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "vnc", "GUEST [PORT|-]", 1, 2, 0, "offer its screen to your VNC viewer", guest_vnc, 0 },
 	{ "screenshot", "GUEST [FILE|-]", 1, 2, 0, "its screen as a PNG file", guest_screenshot, 0 },
 	{ "send-key", "GUEST KEYS...|-", 2, -1, OPT(TEXT), "press keys, such as ctrl-alt-del", guest_send_key, 0 },
+	{ "export", "GUEST", 1, 1, OPT(FORMAT) | OPT(CURRENT), "its definition; --format json, xl, libvirt, proxmox, vmx or ovf", guest_export, 0 },
 	{ "top", "[GUEST...]", 0, -1, 0, "the same as domus top", guest_top, 0 },
 	{ 0 }
 };

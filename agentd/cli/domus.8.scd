@@ -300,9 +300,14 @@ status is that of the first failure. With *--json* the result is a list of {name
 	(about to be started again) or *held* (given up after too many failures; the reason says why, and
 	*guest start* tries again). One that can say whether it is *ready* does so too: see *READINESS*.
 
-*guest define* _FILE_ [*--force*]
+*guest define* _FILE_ [*--force*] [*--dry-run*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_]
 	Makes a guest of a specification, or changes one that is stopped. Never starts it. "-" is the
-	standard input. See *SPECIFICATION*.
+	standard input. See *SPECIFICATION*. _FILE_ may also be an xl.cfg, a file of xm, libvirt's domain XML, Proxmox's .conf, a .vmx, an .ovf or an .ova:
+	*domus-formats*(7) describes them and their options. *--dry-run* prints the definition, changes nothing, and needs no agent.
+	*domus help xl*, *xm*, *virsh* and *qm* list our commands beside theirs.
+
+*guest export* _GUEST_ [*--format* json|xl|libvirt|proxmox|vmx|ovf]
+	Prints the definition for its next start, and names each key that the format does not carry.
 
 *guest undefine* _GUEST_... [*--force*]
 	Forgets a guest that is stopped. Its volumes are kept.
@@ -338,7 +343,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	Forgets what has failed before: a guest that is *held* is tried anew, others may come back to a node where they had failed.
 	A guest that waits because its disks lie on a lost node is tried on the other nodes: say this once you have restored the disks there.
 
-*guest create* _FILE_ [*--on* _NODE_] [*--force*], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
+*guest create* _FILE_ [*--on* _NODE_] [*--force*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
 	The same as *define* and *start*; as *stop*; as *stop --now*.
 
 # CONSOLE, SCREEN AND USE

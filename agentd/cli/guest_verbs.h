@@ -5,6 +5,11 @@
 
 #include "cli.h"
 
+#define FOREIGN_OPTIONS (OPT(ADOPT) | OPT(IMPORT) | OPT(NAME) | OPT(POOL) | OPT(BRIDGE))
+
+/* As definition_send, for the file cli->args[0] of any format. With --dry-run it prints the definition instead, and @ret has no result. */
+int guest_define_file(struct cli *cli, struct reply *ret);
+int guest_export(struct cli *cli);
 int guest_list(struct cli *cli);
 int guest_show(struct cli *cli);
 int guest_top(struct cli *cli);

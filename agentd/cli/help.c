@@ -46,10 +46,13 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_VCPUS] = { "--vcpus", "N", "processors; default: what the system needs" },
 	[OPT_DISK_SIZE] = { "--disk-size", "SIZE", "default: what the system needs" },
 	[OPT_POOL] = { "--pool", "POOL", "the pool for new volumes" },
-	[OPT_BRIDGE] = { "--bridge", "BRIDGE", "for the network card, or none; default: this host's only bridge" },
+	[OPT_BRIDGE] = { "--bridge", "BRIDGE", "for the cards; install: also none, default the host's only bridge; define: also OLD=NEW" },
 	[OPT_UEFI] = { "--uefi", NULL, "UEFI instead of a BIOS" },
 	[OPT_TIMEOUT] = { "--timeout", "TIME", "give up and remove the guest after 90s, 30min, 2h; default with answers: 4h" },
 	[OPT_STOP] = { "--stop", NULL, "do not wait for migrations: ask its guests to stop" },
+	[OPT_ADOPT] = { "--adopt", NULL, "the disks that the file names become volumes as they are" },
+	[OPT_IMPORT] = { "--import", NULL, "the disks that the file names are copied into volumes" },
+	[OPT_NAME] = { "--name", "NAME", "instead of the name in the file" },
 	[OPT_TEXT] = { "--text", NULL, "type a text, as on a US keyboard" },
 	[OPT_FORMAT] = { "--format", "FORMAT", "of a volume raw or qcow2; of an image also vmdk, vdi, vhdx, vpc; of an import also iso" },
 	[OPT_SPARSE] = { "--sparse", NULL, "take space only when it is written to" },
@@ -97,7 +100,7 @@ void cli_help(FILE *f)
 			verb_line(f, n, v);
 	fputs("\nfor all:\n", f);
 	option_lines(f, OPT(JSON) | OPT(SOCKET) | OPT(HELP));
-	fputs("\nMore: domus NOUN --help, domus NOUN VERB --help, man 8 domus\n", f);
+	fputs("\nMore: domus NOUN --help, domus NOUN VERB --help, domus help xl|xm|virsh|qm, man 8 domus\n", f);
 }
 
 void cli_help_noun(FILE *f, const struct cli_noun *noun)

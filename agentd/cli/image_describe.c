@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus image describe: from the description in an archive to a guest's specification. Asks no agent. */
+#include "ova.h"
 #include "ovf.h"
 #include "volume.h"
 
@@ -7,46 +8,14 @@
 
 #include <stdlib.h>
 #include <string.h>
-
-#define BLOCK	    512
-#define MEMBERS_MAX 64 /* the description is the first, by its standard */
-
-/* Steps over the members of a tar archive to one that ends in .ovf. Its size, or -1. */
-static int64_t find_member(FILE *f)
-{
-	char head[BLOCK + 1] = "";
-
-	for (int i = 0; i < MEMBERS_MAX && fread(head, 1, BLOCK, f) == BLOCK; i++) {
-		size_t len = strnlen(head, 100);
-		int64_t size = strtoll(head + 124, NULL, 8);
-
-		if (memcmp(head + 257, "ustar", 5) || size < 0)
-			return -1;
-		if (len > 4 && !strncasecmp(head + len - 4, ".ovf", 4))
-			return size;
-		if (fseeko(f, (size + BLOCK - 1) / BLOCK * BLOCK, SEEK_CUR) < 0)
-			return -1;
-	}
-	return -1;
-}
+#include <unistd.h>
 
 static int read_description(struct cli *cli, const char *path, struct buf *out)
 {
-	size_t len = strlen(path);
-	FILE *f = len > 4 && !strcasecmp(path + len - 4, ".ova") ? fopen(path, "re") : NULL;
-	int64_t size = f ? find_member(f) : -1;
-	char *text;
-
-	if (!f)
+	if (strcasecmp(strrchr(path, '.') ?: "", ".ova") || access(path, R_OK) < 0)
 		return cli_read_file(cli, path, OVF_MAX, out);
-	if (size < 0 || size > OVF_MAX) {
-		fclose(f);
+	if (!ova_read_description(path, OVF_MAX, out))
 		return cli_error(cli, EXIT_USAGE, "image describe: %s: there is no description in it", path);
-	}
-	text = mem_alloc0((size_t)size + 1);
-	buf_add(out, text, fread(text, 1, (size_t)size, f));
-	free(text);
-	fclose(f);
 	return 0;
 }
 

@@ -24,16 +24,35 @@ static void mask_endings(int how)
 	sigprocmask(how, &set, NULL);
 }
 
-static enum verdict made_look(struct follow *f, const struct reply *r, struct buf *text)
+bool made_interrupted(void)
 {
 	sigset_t pending;
 
 	sigpending(&pending);
 	for (size_t i = 0; i < ARRAY_SIZE(endings); i++)
-		if (sigismember(&pending, endings[i])) {
-			buf_str(text, "interrupted");
-			return FOLLOW_FAILED;
-		}
+		if (sigismember(&pending, endings[i]))
+			return true;
+	return false;
+}
+
+void made_hold(struct cli *cli)
+{
+	mask_endings(SIG_BLOCK);
+	cli->n_made++;
+}
+
+void made_release(struct cli *cli)
+{
+	if (!--cli->n_made)
+		mask_endings(SIG_UNBLOCK);
+}
+
+static enum verdict made_look(struct follow *f, const struct reply *r, struct buf *text)
+{
+	if (made_interrupted()) {
+		buf_str(text, "interrupted");
+		return FOLLOW_FAILED;
+	}
 	return volume_create_look(f, r, text);
 }
 

@@ -16,6 +16,11 @@ int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *pa
 /* Deletes the volumes if @exit_code says that the verb has failed, and frees the list. Returns @exit_code. */
 int made_end(struct cli *cli, made_volumes *made, int exit_code);
 
+/* Between these two an interruption waits too, for a verb that has other things to undo. */
+void made_hold(struct cli *cli);
+void made_release(struct cli *cli);
+bool made_interrupted(void);
+
 int volume_delete(struct cli *cli, const struct volume_name *v);
 /* A new reference to the volume as volume.list shows it; NULL: there is none. */
 int volume_fetch(struct cli *cli, const struct volume_name *v, json_t **ret_volume);

@@ -14,4 +14,5 @@ domus.install := bin
 MANUALS += agentd/cli/domus.8.scd
 cli.units += events
 test_events.may := arena
-cli.units += several
+cli.units += several phrasebook
+cli.may += foreign

@@ -32,6 +32,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "node show": ("n1", set()),
     "guest list": ("", set()),
     "guest show": ("web1", set()),
+    "guest export": ("web1 --format libvirt", set()),
     "volume list": ("", set()),
     "volume show": ("web1", set()),
     "snapshot list": ("web1", set()),

@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Makes volumes of a foreign file's disks. The originals are never changed or removed. */
+#include "bring.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#define CHUNK_BYTES (1 << 20)
+
+static int order(struct cli *cli, enum method method, const struct volume_name *v)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+
+	return cli_call(cli, method, volume_params(v), &r);
+}
+
+static int adopt(struct bring *b, struct brought *one)
+{
+	int ret = order(b->cli, METHOD_VOLUME_ADOPT, &one->volume);
+
+	one->adopted = ret == 0;
+	return ret;
+}
+
+static int link_and_adopt(struct bring *b, struct brought *one)
+{
+	if (link(one->path, one->link) < 0)
+		return cli_error(
+			b->cli, 1,
+			"guest %s: %s cannot get the name %s: %s; --import alone copies it",
+			b->cli->verb->name, one->path, one->link, strerror(errno));
+	one->linked = true;
+	return adopt(b, one);
+}
+
+static int import_file(struct bring *b, const struct brought *one, const char *path)
+{
+	json_t *params = volume_params(&one->volume);
+
+	json_object_set_new(params, "path", json_string(path));
+	return made_add(b->cli, &b->made, METHOD_IMAGE_IMPORT, params);
+}
+
+static int copy(struct bring *b, struct brought *one)
+{
+	return import_file(b, one, one->path);
+}
+
+/* Zeros take no room in the copy. Returns 0 or -errno. */
+static int copy_range(int from, struct ova_member range, int to)
+{
+	_cleanup_(mem_freep) char *chunk = mem_alloc0(CHUNK_BYTES);
+	int64_t size = range.size ?: lseek(from, 0, SEEK_END);
+
+	for (int64_t at = 0, n; at < size; at += n) {
+		if (made_interrupted())
+			return -EINTR;
+		n = pread(from, chunk, (size_t)(size - at < CHUNK_BYTES ? size - at : CHUNK_BYTES),
+			  range.offset + at);
+		if (n <= 0)
+			return n ? -errno : -ENODATA;
+		if (*chunk || memcmp(chunk, chunk + 1, (size_t)n - 1))
+			n = pwrite(to, chunk, (size_t)n, at);
+		if (n < 0)
+			return -errno;
+	}
+	return ftruncate(to, size) < 0 ? -errno : 0;
+}
+
+/* The kernel refuses O_EXCL on a device that is mounted. */
+static int copy_out(const struct brought *one, int to)
+{
+	int from = open(one->path, O_RDONLY | O_CLOEXEC | (one->member.size ? 0 : O_EXCL));
+	int r = from < 0 ? -errno : copy_range(from, one->member, to);
+
+	if (from >= 0)
+		close(from);
+	return r;
+}
+
+static int stage_and_copy(struct bring *b, struct brought *one)
+{
+	const json_t *pool = bring_pool(b->pools, one->volume.pool);
+	const char *folder = strcmp(cli_str(pool, "backend"), "dir")
+				     ? getenv("TMPDIR") ?: "/var/tmp"
+				     : cli_str(pool, "path");
+	_cleanup_(buf_free) struct buf path = { 0 };
+	int fd, r;
+
+	buf_printf(&path, "%s/.domus-stage-XXXXXX", folder);
+	fd = mkostemp(path.data, O_CLOEXEC);
+	if (fd < 0)
+		return cli_error(b->cli, 1, "guest %s: %s: %s", b->cli->verb->name, folder,
+				 strerror(errno));
+	r = copy_out(one, fd);
+	if (close(fd) < 0 && r == 0)
+		r = -errno;
+	if (r < 0)
+		r = cli_error(b->cli, 1, "guest %s: %s cannot be copied to %s: %s",
+			      b->cli->verb->name, one->path, folder,
+			      r == -ENODATA ? "it is cut off" : strerror(-r));
+	else
+		r = import_file(b, one, path.data);
+	unlink(path.data);
+	return r;
+}
+
+static int make_blank(struct bring *b, struct brought *one)
+{
+	json_t *params = volume_params(&one->volume);
+
+	json_object_update_new(
+		params,
+		json_pack("{s:O, s:b}", "size", json_object_get(one->source, "size"), "sparse", 1));
+	return made_add(b->cli, &b->made, METHOD_VOLUME_CREATE, params);
+}
+
+int bring_volumes(struct bring *b)
+{
+	static int (*const ways[BRING_WAY_MAX])(struct bring *, struct brought *) = {
+		[BRING_ADOPT] = adopt,          [BRING_LINK] = link_and_adopt, [BRING_COPY] = copy,
+		[BRING_STAGE] = stage_and_copy, [BRING_BLANK] = make_blank,
+	};
+	struct brought *one;
+	int ret = 0;
+
+	made_hold(b->cli);
+	vec_each(one, &b->all)
+		if (ret == 0 && ways[one->way])
+			ret = ways[one->way](b, one);
+	return ret;
+}
+
+int bring_end(struct bring *b, int exit_code)
+{
+	struct brought *one;
+
+	vec_each(one, &b->all) {
+		if (!exit_code || exit_code == EXIT_UNKNOWN)
+			break;
+		if (one->adopted && order(b->cli, METHOD_VOLUME_FORGET, &one->volume))
+			continue;
+		if (one->linked)
+			unlink(one->link);
+	}
+	made_end(b->cli, &b->made, exit_code);
+	made_release(b->cli);
+	return exit_code;
+}

@@ -1,0 +1,171 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus guest define and create: from a file of any format to a guest. */
+#include "bring.h"
+#include "definition.h"
+#include "guest_verbs.h"
+#include "text.h"
+
+#include "base/saved.h"
+#include "foreign/foreign.h"
+
+#define JSON_MAX     (64 * 1024) /* bounds what we send; the agent takes less */
+#define LINE_COLUMNS 100
+
+static int bad_file(struct cli *cli, const char *text)
+{
+	return cli_error(cli, EXIT_USAGE, "guest %s: %s: %s", cli->verb->name, cli->args[0], text);
+}
+
+static void print_minor_notes(struct cli *cli, const json_t *notes)
+{
+	size_t column = 0, i;
+	json_t *note;
+
+	json_array_foreach(notes, i, note) {
+		_cleanup_(buf_free) struct buf text = { 0 };
+		const char *whole = cli_str(note, "text");
+		_cleanup_(mem_freep) char *name = mem_strndup(whole, strcspn(whole, "="));
+		bool breaks;
+
+		if (!cli_bool(note, "minor"))
+			continue;
+		buf_printf(&text, " %d: ", (int)cli_int(note, "line"));
+		text_safe(&text, name);
+		breaks = !column || column + text.len > LINE_COLUMNS;
+		fprintf(cli->io->err, "%s%s%s",
+			column ? ";"
+			       : "The other program's own arrangements are left out, by line:",
+			breaks ? "\n " : "", text.data);
+		column = (breaks ? 0 : column) + text.len + 1;
+	}
+	if (column)
+		fputc('\n', cli->io->err);
+}
+
+static void print_notes(struct cli *cli, const json_t *notes)
+{
+	json_t *note;
+	size_t i;
+
+	if (cli_flag(cli, OPT_JSON) && !strcmp(cli->verb->name, "define"))
+		return; /* the result has them */
+	print_minor_notes(cli, notes);
+	json_array_foreach(notes, i, note) {
+		_cleanup_(buf_free) struct buf line = { 0 };
+
+		text_safe(&line, basename(cli->args[0]));
+		buf_str(&line, ": ");
+		if (cli_int(note, "line"))
+			buf_printf(&line, "line %d: ", (int)cli_int(note, "line"));
+		text_safe(&line, cli_str(note, "text"));
+		if (!cli_bool(note, "minor"))
+			fprintf(cli->io->err, "%s\n", line.data);
+	}
+}
+
+static int print_dry_run(struct cli *cli, const json_t *read)
+{
+	if (cli_flag(cli, OPT_JSON)) {
+		cli_print_json(cli, &(struct reply){ 0 }, read);
+		return 0;
+	}
+	json_dumpf(json_object_get(read, "definition"), cli->io->out,
+		   JSON_INDENT(2) | JSON_ENSURE_ASCII);
+	fputc('\n', cli->io->out);
+	return 0;
+}
+
+static int define_json(struct cli *cli, struct buf *text, struct reply *ret)
+{
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	json_auto_t *read = NULL;
+	struct err err;
+
+	if (text->len > JSON_MAX)
+		return bad_file(cli, "too long");
+	if (saved_clean(text, &err) < 0)
+		return bad_file(cli, err.text);
+	for (int o = 0; o < OPT_MAX; o++)
+		if (cli->options[o] && FOREIGN_OPTIONS >> o & 1)
+			return cli_error(cli, EXIT_USAGE,
+					 "guest %s: %s is for the files of xl, xm, libvirt, "
+					 "Proxmox and VMware and for OVF; %s is none of them",
+					 cli->verb->name, cli_options[o].name, cli->args[0]);
+	if (!cli_flag(cli, OPT_DRY_RUN))
+		return definition_send(cli, buf_cstr(text), text->len, ret);
+	if (spec_parse(buf_cstr(text), text->len, &spec, &err) < 0)
+		return bad_file(cli, err.text);
+	read = json_pack("{s:s, s:o, s:[], s:[]}", "format", "json", "definition",
+			 json_loadb(text->data, text->len, 0, NULL), "notes", "sources");
+	return print_dry_run(cli, read);
+}
+
+/* A dry run works without an agent too. */
+static int ask_pools(struct cli *cli, struct reply *ret)
+{
+	const char *suffix = cli->options[OPT_SOCKET] ?: cli->io->socket;
+	struct err err;
+
+	if (cli_flag(cli, OPT_DRY_RUN)) {
+		cli->connected = cli->io->connect(cli->io->connect_ctx, suffix, &cli->client,
+						  &err) == REPLY_OK;
+		if (!cli->connected)
+			return 0;
+	}
+	return cli_call(cli, METHOD_POOL_LIST, NULL, ret);
+}
+
+static int carry_out(struct bring *b, struct reply *ret)
+{
+	_cleanup_(mem_freep) char *text =
+		json_dumps(json_object_get(b->read, "definition"), JSON_COMPACT);
+	json_t *notes = json_object_get(b->read, "notes");
+	int code;
+
+	print_notes(b->cli, notes);
+	if (cli_flag(b->cli, OPT_DRY_RUN))
+		return print_dry_run(b->cli, b->read);
+	code = bring_volumes(b) ?: definition_send(b->cli, text, strlen(text), ret);
+	json_object_set(ret->result, "notes", notes);
+	return bring_end(b, code);
+}
+
+static int define_foreign(struct cli *cli, const struct format *format, const struct buf *text,
+			  struct reply *ret)
+{
+	const struct foreign_wishes wishes = { .name = cli->options[OPT_NAME],
+					       .file = cli->args[0],
+					       .pool = cli->options[OPT_POOL],
+					       .bridge = cli->options[OPT_BRIDGE] };
+	_cleanup_(reply_clear) struct reply pools = { 0 };
+	struct bring b = { .cli = cli };
+	struct err err;
+	int code;
+
+	if (foreign_read(format, text, &wishes, &b.read, &err) < 0)
+		return bad_file(cli, err.text);
+	code = ask_pools(cli, &pools);
+	b.pools = pools.result;
+	if (code == 0)
+		code = bring_plan(&b) ?: carry_out(&b, ret);
+	vec_free(&b.all);
+	json_decref(b.read);
+	return code;
+}
+
+int guest_define_file(struct cli *cli, struct reply *ret)
+{
+	_cleanup_(buf_free) struct buf bytes = { 0 }, text = { 0 };
+	const struct format *format;
+	int code = 0;
+
+	*ret = (struct reply){ 0 };
+	if (!ova_read_description(cli->args[0], FOREIGN_MAX, &bytes))
+		code = cli_read_bytes(cli, cli->args[0], FOREIGN_MAX, &bytes);
+	if (code)
+		return code;
+	buf_add(&text, buf_cstr(&bytes), bytes.len);
+	foreign_decode(&text);
+	format = foreign_recognise(buf_cstr(&text));
+	return format ? define_foreign(cli, format, &text, ret) : define_json(cli, &bytes, ret);
+}
