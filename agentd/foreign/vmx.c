@@ -38,7 +38,8 @@ static void read_drive(struct draft *d, struct item *it)
 {
 	bool image = item_is(it, "deviceType", "cdrom-image") ||
 		     item_fits(item_peek(it, "fileName"), "*.iso");
-	bool cdrom = item_is(it, "deviceType", "*cdrom*") || image;
+	bool cdrom = item_is(it, "deviceType", "*cdrom*") || image ||
+		     item_fits(item_peek(it, "fileName"), "*/devices/cdrom/*");
 	struct device *drive = draft_device(d, it, cdrom ? DEVICE_CDROM : DEVICE_DISK, it->name);
 
 	item_is(it, "startConnected", "true");
