@@ -2,6 +2,8 @@
  * The formats with one setting in each line, as items: VMware's and Proxmox's. */
 #include "item.h"
 
+#include "base/saved.h"
+
 #include <ctype.h>
 #include <stdlib.h>
 
@@ -126,8 +128,8 @@ static const char *read_proxmox_line(char *text, int line, struct item *root)
 		return "a line of Proxmox's is KEY: VALUE";
 	if (!strcmp(key, "description"))
 		add_description(root, item_trim(text), line);
-	else if (*item_trim(text) & 0x80)
-		return "the value begins with a strange character";
+	else if (saved_sign_in(text, strlen(text)))
+		return "the value holds a strange character";
 	else
 		item_add(root, key, item_trim(text), line);
 	return NULL;

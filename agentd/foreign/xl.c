@@ -193,7 +193,8 @@ static void read_xl(struct draft *d, struct item *root)
 {
 	bool hvm = item_is(root, "type", "hvm") | item_is(root, "builder", "hvm");
 
-	item_is(root, "type", "pv|pvh");
+	if (!item_is(root, "type", "|hvm|pv|pvh"))
+		draft_fail(d, item_find(root, "type"), "type must be \"hvm\", \"pv\" or \"pvh\"");
 	item_is(root, "builder", "generic|linux");
 	for (ITEM_EACH(it, root, "memory|maxmem|vcpus|maxvcpus"))
 		if (item_fits(item_peek(it, ""), "0+([0-7])"))

@@ -91,6 +91,27 @@ def test_out_and_in_again(formed: Cluster, old: Path, form: str) -> None:
     boots(formed, "a")
 
 
+@pytest.mark.skipif(not os.access("/dev/loop-control", os.W_OK), reason="this host lends no loop devices")
+def test_a_block_device_is_copied(formed: Cluster, old: Path) -> None:
+    device = subprocess.check_output(["losetup", "--find", "--show", old / "disk.img"], text=True).strip()
+    try:
+        xl_file(old, device)
+        assert "only --import" in say(formed, "guest define a.cfg --adopt", REFUSED).stderr
+        say(formed, "guest define a.cfg --import")
+    finally:
+        subprocess.run(["losetup", "--detach", device], check=True)
+    boots(formed, "a")
+
+
+def test_media(formed: Cluster, old: Path) -> None:
+    """An ISO is copied; one that is gone leaves its drive empty."""
+    subprocess.run("xorriso -as mkisofs -quiet -o tools.iso disk.img".split(), cwd=old, check=True)
+    xl_file(old, "disk.img", more="disk += ['tools.iso,,hdc,cdrom', 'gone.iso,,hdd,cdrom']")
+    assert "line 5: the drive is empty" in say(formed, "guest define a.cfg --adopt").stderr
+    assert [drive.get("volume") for drive in formed.guest("a")["spec"]["cdroms"]] == ["a-tools", None]
+    boots(formed, "a")
+
+
 def test_an_appliance(formed: Cluster, old: Path) -> None:
     subprocess.run("qemu-img convert -f raw -O vmdk -o subformat=streamOptimized disk.img packed".split(), cwd=old, check=True)
     with tarfile.open(old / "router.ova", "w") as archive:

@@ -162,6 +162,7 @@ static void test_refusals(void **state)
 		{ "memory = 64\ndisk = [ '/a,,xvda',\n", "line 2: a list lacks its closing" },
 		{ "memory = 64\ndisk = [ '/a' ]", "line 2: a disk needs" },
 		{ "name = \u201cweb\u201d", "line 1 holds" },
+		{ "type = 'hmv'", "line 1: type must be" },
 		{ "name = 'web'", "how much memory" },
 		{ "memory = '2G'", "line 1: memory must be a plain number" },
 		{ "memory: 64\ncores: 999", "line 2: \"vcpus\" must be" },
