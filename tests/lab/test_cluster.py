@@ -114,6 +114,8 @@ def test_any_node_may_be_asked(cluster: Cluster) -> None:
         domus(node, "volume", "create", f"of-{node.name}", "64K")
     settled = cluster.settle()
     said = [domus(node, "status") for node in cluster.lab.nodes]
+    for guest in (guest for one in (settled, *said) for guest in one["guests"]):
+        del guest["usage"]          # measured anew for each question
     for key in ("applied", "digest", "cluster", "leader", "voters", "guests", "nodes", "operations"):
         assert [one[key] for one in said] == [settled[key]] * 3, key
     assert [(one["node"], one["role"]) for one in said] == [("n1", "voter"), ("n2", "voter"), ("n3", "voter")]
