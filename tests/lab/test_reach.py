@@ -166,6 +166,14 @@ def test_after_a_migration_and_a_restart(site: Cluster) -> None:
     assert run(site, "n3", "console echo", b"hi") == b"hi"
 
 
+def test_figures_after_a_restart_of_corosync(site: Cluster) -> None:
+    site.ask("disarm")
+    site.node("n1").corosync("restart")
+    site.settle()
+    site.ask("arm")
+    wait_for(lambda: usage(site, "top")["echo"], 20, "n1 hears no figures any more")
+
+
 def test_several_guests(site: Cluster) -> None:
     site.run("web1")
     assert [one["result"]["state"] for one in site.ask("guest", "pause", "*")] == ["paused"] * 2
