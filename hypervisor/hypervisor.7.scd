@@ -30,10 +30,10 @@ There are two drivers: *qemu*, and *sim*, which keeps the same contract in virtu
 :  cont
 |  running
 :  The virtual CPUs run.
-:  pause, shutdown, send
+:  pause, shutdown, send, reset, change
 |  paused
 :  A person paused it.
-:  cont, send
+:  cont, send, change
 |  incoming
 :  Waits for a migration, or receives it.
 :  abort_in
@@ -156,18 +156,21 @@ kept in _RUN_/accel for this boot. Guests that are started before it is known wa
 
 ## Machine
 
-The machine type is fixed with its version (*pc-q35-7.2*), and the CPU model is *Nehalem* unless the guest's specification names
-another, so that every node can take every guest. All nodes must have a QEMU that knows both. A guest of more than 978 GiB gets as many address bits as its
+The machine type is fixed with its version (*pc-q35-7.2*), and the ledger gives the layout and the CPU model (*domus-guest*(5)), so that every node can take every guest. All nodes must have a QEMU that knows both. A guest of more than 978 GiB gets as many address bits as its
 memory needs, unless its *cpu* is *host* or names *phys-bits* itself.
 
-Devices stand in a fixed order, which gives them their PCI addresses; the port for a guest agent is the last one, so that it moves no other.
+In layout 1 the order of the devices gives them their PCI addresses. In layout 2 disks and cards name their places, and the other devices fill the gaps.
+
+A *change* first asks QEMU what is there, so it can be repeated after an agent's death, and taken back. Limits, links, VLANs and the balloon are set before the guest first runs. A card with a rate has a second interface on the host, "dif...", which queues what the guest sends.
+
+A guest with a TPM has a swtpm beside its QEMU, and is _gone_ only when both are. swtpm opens the volume itself, since a shared folder of its own could not be migrated.
 
 Guests cannot suspend themselves to memory (ACPI S3): nobody is there to wake them. One that was started by an agent of an earlier version can; it is woken before it is paused
 or shut down. Linux also knows a lighter sleep (s2idle), which no machine can forbid: such a guest looks running, and its first press of the power button only wakes it. So *shutdown* presses the button
 every three seconds, up to sixteen times, for as long as the guest runs.
 
-Disks are virtio, opened with O_DIRECT and with QEMU's image lock, which lets others in (*share-rw*) only where guests share
-a volume. NICs are virtio on a tap that is a port of the bridge that the specification names; the tap goes with the process. The bridges are the administrator's.
+Disks are opened with O_DIRECT, unless their *cache* says otherwise, and with QEMU's image lock, which lets others in (*share-rw*) only where guests share
+a volume. NICs are on a tap that is a port of the bridge that the specification names; the tap goes with the process. The bridges are the administrator's.
 
 # SEE ALSO
 

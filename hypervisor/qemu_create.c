@@ -216,13 +216,6 @@ static void prepared(void *ctx, const struct child_end *end)
 		qemu_create_fail(d, &err);
 }
 
-static int prepare(struct domain *d, struct err *ret_err)
-{
-	const struct child_spec spec = { .argv = (const char *const *)d->before.args.v, .deadline_us = SPAWN_TIMEOUT_US };
-
-	return d->q->children.ops->spawn(d->q->children.ctx, &spec, prepared, d, &d->child, ret_err);
-}
-
 static bool must_wait(const struct domain *d)
 {
 	return d->q->accel == ACCEL_AUTO || qemu_taps_are_leaving(d->q, &d->info.uuid);
@@ -236,7 +229,9 @@ static int launch_or_wait(struct domain *d, struct err *ret_err)
 	if (d->waits)
 		return 0;
 	r = qemu_taps_open(d, ret_err);
-	return r < 0 ? r : (d->before.args.n ? prepare : launch)(d, ret_err);
+	if (r < 0)
+		return r;
+	return d->before.args.n ? qemu_state_prepare(d, prepared, ret_err) : launch(d, ret_err);
 }
 
 static struct domain *first_that_may(struct qemu *q)

@@ -200,6 +200,7 @@ extern const char qemu_unwire_script[]; /* $1: one of the guest's taps */
 
 /* qemu_state.c */
 int qemu_state_argv(struct domain *d, const struct domain_args *args, struct err *ret_err); /* fills d->before */
+int qemu_state_prepare(struct domain *d, child_done_fn *done, struct err *ret_err); /* runs it as d->child; @done gets @d */
 bool qemu_tpm_end(const struct domain *d); /* kills the guest's swtpm; true once there is none */
 
 /* qemu_offers.c */

@@ -79,7 +79,7 @@ static void probe(struct qemu *q)
 	qmp_command(&input, MACHINES + 1, "qmp_capabilities", NULL, false);
 	qmp_command(&input, MODELS, "query-cpu-definitions", NULL, false);
 	qmp_command(&input, FLAGS, "query-cpu-model-expansion",
-		    "{\"type\":\"full\",\"model\":{\"name\":\"max\"}}", false);
+		    "{\"type\":\"static\",\"model\":{\"name\":\"max\"}}", false);
 	qmp_command(&input, MACHINES, "query-machines", NULL, false);
 	qmp_command(&input, MACHINES + 2, "quit", NULL, false);
 	spec.input = buf_cstr(&input);

@@ -6,11 +6,14 @@
 #include "qemu_int.h"
 
 #include <fcntl.h>
+#include <linux/filter.h>
+#include <linux/seccomp.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 /* Empty variables get the firmware's template, its header last: an interrupted copy is made again. */
@@ -70,6 +73,26 @@ int qemu_state_argv(struct domain *d, const struct domain_args *args, struct err
 			vec_push(&d->before.args, argv[i] ? mem_strdup(argv[i]) : NULL);
 	}
 	return 0;
+}
+
+/*
+ * swtpm cuts a file to the bytes that it uses, and a volume must keep its size. So its ftruncate succeeds
+ * and does nothing: swtpm then uses the file as it uses a logical volume.
+ */
+int qemu_state_prepare(struct domain *d, child_done_fn *done, struct err *ret_err)
+{
+	struct sock_filter keep_size[] = {
+		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_ftruncate, 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | 0),
+		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
+	};
+	const struct sock_fprog filter = { ARRAY_SIZE(keep_size), keep_size };
+	const struct child_spec spec = { .argv = (const char *const *)d->before.args.v,
+					 .deadline_us = 30 * US_PER_S,
+					 .filter = &filter };
+
+	return d->q->children.ops->spawn(d->q->children.ctx, &spec, done, d, &d->child, ret_err);
 }
 
 bool qemu_tpm_end(const struct domain *d)

@@ -11,3 +11,5 @@ MANUALS += hypervisor/hypervisor.7.scd
 hypervisor.adapters += qemu_visit.c qemu_usage.c
 hypervisor.units += keys
 hypervisor.adapters += qemu_change.c qemu_wire.c qemu_state.c qemu_offers.c
+hypervisor.units += machines
+MANUALS += hypervisor/guest.5.scd

@@ -38,3 +38,6 @@ ROOMS += crowd
 crowd.dir := tests/unit/crowd
 crowd.may := base policy
 crowd.adapters := %
+
+policy.units += apply_machine
+test_apply_machine.may := arena

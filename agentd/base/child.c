@@ -8,12 +8,14 @@
 #include "vec.h"
 
 #include <fcntl.h>
+#include <linux/seccomp.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/pidfd.h>
+#include <sys/prctl.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -156,6 +158,7 @@ struct plan {
 	char *env[3];
 	int *fds;		/* what becomes 0, 1, 2, 3 ... */
 	int n_fds;
+	const struct sock_fprog *filter;
 };
 
 static void default_signals(void)
@@ -183,13 +186,18 @@ static int place_fds(const struct plan *p)
 	return close_range((unsigned int)p->n_fds, ~0U, 0);
 }
 
+static int confine(const struct sock_fprog *filter)
+{
+	return filter ? prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, filter) : 0;
+}
+
 __attribute__((noreturn)) static void run_child(const struct plan *p)
 {
 	static const char text[] = "cannot run the program\n";
 
 	setsid();
 	default_signals();
-	if (place_fds(p) == 0 && chdir("/") == 0)
+	if (place_fds(p) == 0 && chdir("/") == 0 && confine(p->filter) == 0)
 		execve(p->argv[0], (char *const *)p->argv, p->env);
 	if (write(STDERR_FILENO, text, sizeof(text) - 1) < 0)
 		_exit(126);
@@ -256,7 +264,7 @@ static int launch(struct child *c, const struct child_spec *spec)
 	const char *path = getenv("PATH");
 	_cleanup_(buf_free) struct buf path_entry = {0};
 	VEC(int) fds = {0};
-	struct plan p = { .argv = spec->argv };
+	struct plan p = { .argv = spec->argv, .filter = spec->filter };
 	int failed = 0;
 
 	buf_str(&path_entry, "PATH=");

@@ -11,6 +11,7 @@
 #include <stdint.h>
 
 struct child;
+struct sock_fprog;
 
 /* How it ended. The texts are valid during the callback only. */
 struct child_end {
@@ -38,6 +39,7 @@ struct child_spec {
 	size_t n_fds;
 	int64_t deadline_us;	/* 0 = none */
 	size_t out_max;		/* so much of its standard output is kept; 0 = 64 KiB */
+	const struct sock_fprog *filter;	/* a seccomp program for it and its children, or NULL */
 	child_said_fn *said;	/* with @arg of spawn, before @done; it may not cancel the child. NULL: not of interest */
 };
 

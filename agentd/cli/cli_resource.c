@@ -55,7 +55,7 @@ static int run_read(struct cli *cli)
 			cli, EXIT_USAGE, "%s is no definition of a Domus guest: %s", cli->args[0],
 			strchr(buf_cstr(&text), '{')
 				? err.text
-				: "it is not JSON; see SPECIFICATION in domus(8), or run "
+				: "it is not JSON; see domus-guest(5), or run "
 				  "'domus import pacemaker' on the CIB with the old resource");
 	if (!print_json(cli, json_pack("{s:s, s:i, s:i}", "name", spec->name, "vcpus",
 				       (int)spec->vcpus, "memory_mib", (int)spec->memory_mib)))

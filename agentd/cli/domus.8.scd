@@ -247,10 +247,10 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	guests run twice and their disks are destroyed: look at the power supply, not at the network. Asks for
 	the node's name first; *--yes* is for scripts.
 
-*node set* _NODE_ _NAME_=_VALUE_..., *guest set* _GUEST_ _NAME_=_VALUE_...
+*node set* _NODE_ _NAME_=_VALUE_..., *guest fact* _GUEST_ _NAME_=_VALUE_...
 	Facts by which rules select nodes and guests: _rack=r1_, _ssd=true_, _disks=[ssd, 10g]_. A whole number is also how
-	much a node has of a resource of that name: see _resources_ in *SPECIFICATION*. _NAME_= takes a fact away. A guest's fact cannot be
-	named like a key of its specification, such as _vcpus_: *guest define* changes those.
+	much a node has of a resource of that name: see _resources_ in *domus-guest*(5). _NAME_= takes a fact away. A guest's fact cannot be
+	named like a key of its specification, such as _vcpus_: *guest set* changes those.
 
 *node remove* _NODE_ [*--yes*] [*--no-wait*]
 	Forgets a node that is gone for good: its vote, its record and its fence device. Only while it is not
@@ -302,7 +302,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 
 *guest define* _FILE_ [*--force*] [*--dry-run*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_]
 	Makes a guest of a specification, or changes one that is stopped. Never starts it. "-" is the
-	standard input. See *SPECIFICATION*. _FILE_ may also be an xl.cfg, a file of xm, libvirt's domain XML, Proxmox's .conf, a .vmx, an .ovf or an .ova:
+	standard input. See *domus-guest*(5). _FILE_ may also be an xl.cfg, a file of xm, libvirt's domain XML, Proxmox's .conf, a .vmx, an .ovf or an .ova:
 	*domus-formats*(7) describes them and their options. *--dry-run* prints the definition, changes nothing, and needs no agent.
 	*domus help xl*, *xm*, *virsh* and *qm* list our commands beside theirs.
 
@@ -320,6 +320,9 @@ status is that of the first failure. With *--json* the result is a list of {name
 *guest stop* _GUEST_... [*--now*] [*--no-wait*] [*--force*]
 	Asks it to power off, and ends it when it has not after the time that its specification allows.
 	*--now* ends it at once, as by pulling its power cord.
+
+*guest reboot* _GUEST_... [*--now*], *guest reset* _GUEST_... [*--force*]
+	*reboot* stops the guest as *stop* does and starts it, on the same node if it fits there, with the changes that wait. *reset* presses the reset button.
 
 *guest pause* _GUEST_... [*--force*], *guest resume* _GUEST_... [*--no-wait*] [*--force*]
 	Lets it stand still where it is, and go on.
@@ -345,6 +348,34 @@ status is that of the first failure. With *--json* the result is a list of {name
 
 *guest create* _FILE_ [*--on* _NODE_] [*--force*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
 	The same as *define* and *start*; as *stop*; as *stop --now*.
+
+# CHANGING A GUEST
+
+These verbs say what has changed at once and what waits for the next start (*changed* and *pending* in JSON). With *--later* all of it waits. *domus-guest*(5) has the keys.
+
+*guest set* _GUEST_ _NAME_=_VALUE_... [*--later*] [*--force*]
+	As in *memory=2G vcpus=4*. A word that is no setting is noted as by *guest fact*, with a warning if it resembles one. *os*, *description* and *hostname* are both.
+
+*guest disk* add|remove|set _GUEST_ _SIZE_|_VOLUME_|_DISK_ [_KEY_=_VALUE_...] [*--format* raw|qcow2] [*--sparse*] [*--later*] [*--force*]
+	*add* takes a volume, or makes one of a size such as 10G in the pool of the first disk (or *pool=*). _DISK_ is a name such as disk1, or the volume. *remove* keeps the volume. *volume resize* makes a disk larger.
+
+*guest nic* add|remove|set _GUEST_ _BRIDGE_|_CARD_ [_KEY_=_VALUE_...] [*--later*] [*--force*]
+	_CARD_ is a name such as net0, or the MAC address.
+
+*guest media* _GUEST_ insert _VOLUME_|eject [_DRIVE_] [*--later*] [*--force*]
+	*image import* makes a volume of an ISO. _DRIVE_ is cdrom0 to cdrom3; by default the first empty one, or the first full one. A guest without a drive gets one at its next start.
+
+*guest edit* _GUEST_ [_FILE_|-] [*--later*] [*--force*]
+	Opens the definition in $VISUAL or $EDITOR, or takes it from _FILE_. It is refused if another change came between.
+
+*guest rename* _GUEST_ _NEW_ [*--force*]
+	Of a stopped guest. Its uuid, addresses and volumes stay. If a rule would treat the new name differently, it takes *--force*.
+
+*guest clone* _GUEST_ _NEW_ [_KEY_=_VALUE_...] [*--thin*] [*--snapshot* _NAME_]
+	Copies a stopped guest. The clone has its own uuid, MAC addresses and cloud-init identity, and no facts. ISOs and shared volumes are not copied. With *--thin* the copy takes no time and no space, and the original cannot start until its thin clones are deleted.
+
+*guest delete* _GUEST_... [*--disks*] [*--force*]
+	As *undefine*. *--disks* also deletes the volumes that only this guest writes, with their snapshots, and its cloud-init seed. On a terminal it asks first.
 
 # CONSOLE, SCREEN AND USE
 
@@ -514,28 +545,6 @@ target-role                           guest start, or no such line
 stonith resource                      fence set
 ```
 
-# SPECIFICATION
-
-A JSON object:
-
-```
-{
-  "name": "web1",
-  "memory_mib": 512,
-  "vcpus": 1,
-  "disks": [ { "pool": "default", "volume": "web1" } ],
-  "nics": [ { "bridge": "br0" } ],
-  "kernel": "/srv/boot/vmlinuz", "initrd": "/srv/boot/initrd.img", "cmdline": "console=ttyS0"
-}
-```
-
-Besides: *uuid*, *cpu*, *vnc*; *mac* of a network card, *readonly* of a disk; *on_poweroff*, *on_reboot*,
-*on_crash*: "stop" or "restart" when the guest ends by itself so ("stop", "restart", "restart"); *stop_timeout_s*: how long it has to power off (60); *restart_max* and
-*restart_window_s*: how often the guest is restarted on one node within this time, before another node is tried (3 in 600 s); *resources*: what it
-needs of things that nodes have a fact of that name for, such as {"gpu": 1}; *guest_agent*: see *READINESS*. Whatever is not known is refused by name.
-
-A *mac* that another guest has on the same bridge is refused. Guests that share one from an earlier version keep it, and *domus check* names them.
-
 # READINESS
 
 A guest runs long before what it is there for does. With *"guest_agent": true* in its specification it has a port by which it says itself that it is *ready*, so
@@ -617,4 +626,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-api*(7): the API that stands behind these commands
+*domus-guest*(5), *domus-install*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands

@@ -26,6 +26,6 @@ static void look(void *ctx)
 
 void offers_watch(struct exec *x)
 {
-	if (!x->offers_timer && x->conf.driver.ops->offers && x->conf.model->level >= 6)
+	if (!x->offers_timer && x->conf.model->level >= 6 && x->conf.driver.ops->offers)
 		look(x);
 }

@@ -152,8 +152,8 @@ METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
        "{from, to, total_ms, downtime_ms, index, time_us} of the last migration that succeeded",
        NEEDS(NAME, name))
 METHOD(GUEST_DEFINE, guest_define, "guest.define", OPERATE,
-       "spec: an object as in domus(8), or its text; {index, name}", NEEDS(OBJECT_OR_TEXT, spec),
-       MAY(BOOL, force))
+       "spec: an object as in domus-guest(5), or its text; {index, name}",
+       NEEDS(OBJECT_OR_TEXT, spec), MAY(BOOL, force))
 METHOD(GUEST_CHANGE, guest_change, "guest.change", OPERATE,
        "spec: the whole definition for its next start. A running guest takes at once what it can, "
        "unless later. "

@@ -45,7 +45,8 @@ static void act_release(struct model *m, struct guest *g)
 	if (m->level >= 5 && g->owner.node)
 		g->last_node = g->owner.node;
 	g->owner = (struct owner){ 0 };
-	g->ready = g->reboots = false;
+	g->ready = false;
+	g->reboots = false;
 	g->layout = 0;
 	definition_advance(m, g);
 }

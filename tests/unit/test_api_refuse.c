@@ -34,7 +34,7 @@ static void test_fact_like_a_key(void **state)
 
 	add_guest(f->engine.model, "web1", 1);
 	request(f, "facts.set", "{\"guest\":\"web1\",\"facts\":{\"vcpus\":\"4\"}}");
-	assert_refused(f, REPLY_BAD_REQUEST, "domus guest define FILE");
+	assert_refused(f, REPLY_BAD_REQUEST, "domus guest set web1 vcpus=VALUE");
 	request(f, "facts.set", "{\"guest\":\"web1\",\"facts\":{\"vcpus\":\"\"}}");
 	order_ends(f, 0, "", 11);
 	request(f, "facts.set", "{\"node\":\"n1\",\"facts\":{\"disks\":\"ssd\"}}");

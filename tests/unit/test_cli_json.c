@@ -26,19 +26,15 @@ static const char *const answers[][2] = {
 
 /* Verbs for which "x" and "n1" will not do. */
 static const char *const arguments[][2] = {
-	{ "node set", "n1 a=b" },
-	{ "guest set", "x a=b" },
-	{ "volume create", "x 1M" },
-	{ "volume resize", "x 1M" },
-	{ "pool create", "x /x" },
-	{ "image describe", "x.ovf x" },
-	{ "ledger export", "x.json" },
-	{ "ledger import", "x.json" },
-	{ "ledger force", "--verified-off n1" },
-	{ "guest define", "guest.json" },
-	{ "resource read", "guest.json" },
-	{ "resource end", "x 0 1" },
-	{ "resource stop", "x x 1" },
+	{ "node set", "n1 a=b" },          { "guest set", "x vcpus=2 a=b" },
+	{ "guest fact", "x a=b" },         { "guest disk", "add x x" },
+	{ "guest nic", "add x br0" },      { "guest media", "x insert x" },
+	{ "guest edit", "x guest.json" },  { "volume create", "x 1M" },
+	{ "volume resize", "x 1M" },       { "pool create", "x /x" },
+	{ "image describe", "x.ovf x" },   { "ledger export", "x.json" },
+	{ "ledger import", "x.json" },     { "ledger force", "--verified-off n1" },
+	{ "guest define", "guest.json" },  { "resource read", "guest.json" },
+	{ "resource end", "x 0 1" },       { "resource stop", "x x 1" },
 	{ "resource migrate", "x x 0 0" },
 };
 
@@ -74,6 +70,7 @@ static int exchange(void *ctx, const char *request, size_t len, int timeout_ms,
 	obey(a, method);
 	buf_printf(&record,
 		   "{\"name\":\"x\",\"state\":\"%s\",\"node\":\"%s\",\"trust\":\"answers\","
+		   "\"spec\":{\"name\":\"x\",\"memory_mib\":64},\"index\":1,"
 		   "\"outcome\":\"applied\",\"proof\":{\"index\":9}}",
 		   a->state, a->node);
 	answer.text = buf_cstr(&record);
@@ -101,7 +98,8 @@ static enum reply_code connect_agent(void *ctx, const char *suffix, struct clien
 static void expect_json(const char *line)
 {
 	_cleanup_(mem_freep) char *words = mem_strdup(line), *out = NULL;
-	struct agent agent = { .state = "running", .node = "n2" };
+	struct agent agent = { .state = "running",
+			       .node = strstr(line, "guest delete") ? "" : "n2" };
 	char *argv[16] = { (char *)"domus" };
 	size_t len;
 	struct cli_io io = { .out = open_memstream(&out, &len),
@@ -146,6 +144,9 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 	if (!strcmp(buf_cstr(&line), "resource probe")) /* needs a process: test_ocf.py has one */
 		return;
 	if (!strcmp(buf_cstr(&line), "guest install")) /* runs tools: see test_install.py */
+		return;
+	if (!strcmp(buf_cstr(&line),
+		    "guest clone")) /* needs a name that no guest has: see test_machine.py */
 		return;
 	add_arguments(verb, &line);
 	buf_str(&line, verb->options & OPT(YES) ? " --json --yes" : " --json");

@@ -284,7 +284,7 @@ static void test_fact_like_a_size(void **state)
 	static const struct canned_answer noted[] = { { "facts.set", 0, "{}", false }, { 0 } };
 
 	(void)state;
-	canned_expect(noted, "guest set web1 memory=4G", NULL, 0, "does not change what web1 has");
+	canned_expect(noted, "guest fact web1 memory=4G", NULL, 0, "does not change what web1 has");
 	canned_expect(noted, "node set n1 cpu=64", NULL, 0, "overcommit");
 }
 

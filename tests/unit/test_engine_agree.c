@@ -241,7 +241,7 @@ static void test_update_of_a_release(void **state)
 	/* The level has risen once to 4 and once to 5. */
 	assert_int_equal(times(world_story(w), "older ones take no part any more"), 2);
 	for (uint32_t n = 1; n <= 3; n++) {
-		assert_int_equal(engine_model(world_engine(w, n))->level, 5);
+		assert_int_equal(engine_model(world_engine(w, n))->level, LEDGER_VERSION);
 		assert_true(model_node(engine_model(world_engine(w, n)), 2)->away_until_us > 0);
 	}
 	assert_equal(w);
@@ -284,7 +284,7 @@ static void test_from_the_future(void **state)
 	world_run(w, S);
 	for (uint32_t n = 1; n <= 3; n++)
 		assert_true(world_engine(w, n)->stuck);
-	assert_non_null(strstr(world_trace(w), "speak version 6, this one up to 5: update it"));
+	assert_non_null(strstr(world_trace(w), "speak version 7, this one up to 6: update it"));
 	world_agent_kill(w, 2);
 	last = w->nodes[2].disk.image.entries.n;
 	world_agent_start(w, 2);

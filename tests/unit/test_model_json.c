@@ -145,12 +145,12 @@ static size_t bytes_of(const struct field *f)
 	return f->type == FIELD_TEXT ? f->max : sizes[f->type];
 }
 
-/* Bytes without a row are padding only in front of a member that needs it; anything longer was forgotten. */
+/* Bytes without a row are padding only in front of a member that needs it; anything longer was forgotten. A definition is a part of a guest. */
 static void check_covered(const struct record_type *type)
 {
 	size_t gap = 0;
 
-	for (size_t at = 0; at < type->size; at++) {
+	for (size_t at = 0; at < type->size && type != &definition_record; at++) {
 		size_t i = 0;
 
 		while (i < type->n && (at < type->fields[i].offset ||

@@ -6,6 +6,7 @@
 #include "engine/command.h"
 #include "engine/model_wire.h"
 #include "engine/state.h"
+#include "policy/records.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -55,6 +56,14 @@ static void fill_guest_lists(struct guest *g)
 	vec_push(&g->reasons, r);
 }
 
+static struct guest *filled_definition(const struct guest *g)
+{
+	struct guest *def = mem_dup(g, sizeof(*g));
+
+	record_own(&definition_record, def);
+	return def;
+}
+
 static void fill_guest(struct model *m)
 {
 	struct guest *g = FILLED(struct guest);
@@ -71,6 +80,14 @@ static void fill_guest(struct model *m)
 	STRCPY(g->move.address, "10.0.0.1");
 	STRCPY(g->move.failed, "no");
 	fill_guest_lists(g);
+	STRCPY(g->cpu, "Haswell-v4");
+	STRCPY(g->change.failed, "no");
+	g->install = (struct installation){ INSTALL_RUNNING, 1, "p", "disk", "answers" };
+	EMPTY(g->wants);
+	vec_push(&g->wants, (struct offered){ "uefi" });
+	g->next = filled_definition(g);
+	g->change.now = filled_definition(g);
+	g->change.then = filled_definition(g);
 	map_put(m->guests, g->name, g);
 }
 
@@ -92,6 +109,8 @@ static void fill_node(struct model *m)
 	STRCPY(n->successor, "n4");
 	EMPTY(n->fence_params);
 	EMPTY(n->facts);
+	EMPTY(n->offers);
+	vec_push(&n->offers, (struct offered){ "uefi" });
 	vec_push(&n->facts, (struct fact){ .name = "disk", .type = FACT_LIST, .text = "ssd,hdd" });
 	vec_push(&n->facts, (struct fact){ .name = "rack", .text = "r1" });
 	vec_push(&n->fence_params, p);

@@ -143,6 +143,12 @@ static void draw_two_volumes(uint64_t *random, const struct shape *s, int64_t *a
 	args[2] = some(random, 2 * s->guests);
 }
 
+static void draw_plug(uint64_t *random, const struct shape *s, int64_t *args)
+{
+	draw_guest(random, s, args);
+	args[2] = some(random, 2 * s->guests);
+}
+
 /* Every fourth guest is undefined and defined again. */
 static void draw_fourth(uint64_t *random, const struct shape *s, int64_t *args)
 {
@@ -179,6 +185,7 @@ static const struct draw_row rows[] = {
 	{ TROUBLE_RESIZE, 5, draw_volume },	  { TROUBLE_RENAME, 2, draw_two_volumes },  { TROUBLE_SNAPSHOT, 4, draw_volume },
 	{ TROUBLE_SNAPSHOT_GUEST, 4, draw_guest }, { TROUBLE_SNAPSHOT_DELETE, 4, draw_volume }, { TROUBLE_REVERT, 3, draw_volume },
 	{ TROUBLE_CLONE, 3, draw_two_volumes },	  { TROUBLE_CLONE_THIN, 1, draw_two_volumes }, { TROUBLE_IMPORT, 3, draw_volume },
+	{ TROUBLE_PLUG, 25, draw_plug },	  { TROUBLE_RESET, 2, draw_guest },	    { TROUBLE_REBOOT, 4, draw_guest },
 	{ TROUBLE_EXPORT, 2, draw_volume },	  { TROUBLE_CANCEL, 3, draw_volume },
 	{ TROUBLE_REMOVE, 25, draw_nodes },	  { TROUBLE_REPLACE, 20, draw_three_nodes }, { TROUBLE_DISCONNECT, 15, draw_node },
 	{ TROUBLE_SHUTDOWN, 8, draw_nodes },	  { TROUBLE_SHUTDOWN_STOP, 3, draw_nodes },

@@ -101,6 +101,9 @@ enum trouble_kind {
 	TROUBLE_IMPORT,		/* volume, node: of an image that only this one sees */
 	TROUBLE_EXPORT,		/* volume, node */
 	TROUBLE_CANCEL,		/* volume, node: what is being done to it */
+	TROUBLE_PLUG,		/* guest, node, volume: the guest gets it as a disk, or gives it up if it has it */
+	TROUBLE_RESET,		/* guest, node */
+	TROUBLE_REBOOT,		/* guest, node */
 	TROUBLE_COMPARE,	/* node that is asked: all replicas compare their states */
 	TROUBLE_READ,		/* node, how often: with --current */
 	TROUBLE_RULES,		/* up to three of them, see ruling.h: the policy from now on */

@@ -406,6 +406,40 @@ static void do_borrow(const struct scene *s)
 	order(s, &c);
 }
 
+static void do_plug(const struct scene *s)
+{
+	struct cast_name name = cast_name('g', arg(s, 0)), volume = cast_name('v', arg(s, 2));
+	const struct guest *g = model_guest(witness_model(world_witness(s->w)), name.text);
+	struct cluster_guest_conf conf = { .name = name.text };
+	struct command c;
+	size_t n = 0;
+
+	if (!g)
+		return;
+	conf.memory_mib = g->memory_mib;
+	conf.guest_agent = g->guest_agent;
+	for (size_t i = 0; i < g->volumes.n; i++)
+		if (strcmp(g->volumes.v[i].name, volume.text))
+			conf.volumes[n++] = g->volumes.v[i].name;
+	if (n == g->volumes.n && n < CLUSTER_VOLUMES_MAX)
+		conf.volumes[n] = volume.text;
+	c = cluster_definition(&conf);
+	c.kind = CMD_GUEST_CHANGE;
+	c.epoch = g->owner.epoch;
+	c.size = g->revision;
+	c.devices = g->owner.node;
+	c.guest->change.now = cluster_definition(&conf).guest;
+	order(s, &c);
+}
+
+static void do_reboot(const struct scene *s)
+{
+	struct command c = { .kind = s->t->kind == TROUBLE_RESET ? CMD_GUEST_RESET : CMD_GUEST_REBOOT };
+
+	STRCPY(c.name, cast_name('g', arg(s, 0)).text);
+	order(s, &c);
+}
+
 #define USUAL_SIZE (1 << 20)	/* as cluster_volume has it */
 
 static void do_volume(const struct scene *s)
@@ -481,6 +515,7 @@ static void (*const deeds[TROUBLE_KIND_MAX])(const struct scene *) = {
 	[TROUBLE_SHUTDOWN] = do_node,	     [TROUBLE_SHUTDOWN_STOP] = do_node,
 	[TROUBLE_DRAIN] = do_node,	     [TROUBLE_ACTIVATE] = do_node,	  [TROUBLE_FENCE] = do_node,
 	[TROUBLE_CONFIRM_OFF] = do_confirm,  [TROUBLE_VOLUME_CREATE] = do_volume, [TROUBLE_VOLUME_DELETE] = do_volume,
+	[TROUBLE_PLUG] = do_plug,	     [TROUBLE_RESET] = do_reboot,	  [TROUBLE_REBOOT] = do_reboot,
 	[TROUBLE_RESIZE] = do_volume,	     [TROUBLE_RENAME] = do_volume,	  [TROUBLE_SNAPSHOT] = do_volume,
 	[TROUBLE_SNAPSHOT_GUEST] = do_volume, [TROUBLE_SNAPSHOT_DELETE] = do_volume, [TROUBLE_REVERT] = do_volume,
 	[TROUBLE_CLONE] = do_volume,	     [TROUBLE_CLONE_THIN] = do_volume,	  [TROUBLE_IMPORT] = do_volume,

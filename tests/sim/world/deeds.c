@@ -61,6 +61,8 @@ static const char *why_not(const struct model *m, const struct command *c, const
 /* What came of these operations, which are about the process itself, leaves none. */
 static bool ends_it(enum op_kind kind, bool ok)
 {
+	if (kind == OP_CHANGE || kind == OP_RESET)
+		return false;
 	return kind == OP_STOP || kind == OP_KILL ? ok : kind != OP_PAUSE && kind != OP_RESUME && kind != OP_SEND && !ok;
 }
 
@@ -269,7 +271,7 @@ void deeds_after(struct deeds *d, struct world *w, const struct model *m, const 
 {
 	if (taken && d->wrong)
 		world_break(w, "%s took effect at %" PRIu64 ", and %s", command_kind_text(c->kind), m->index, d->wrong);
-	if (taken && c->kind == CMD_GUEST_DEFINE)
+	if (taken && (c->kind == CMD_GUEST_DEFINE || c->kind == CMD_GUEST_CHANGE))
 		check_volumes(w, m, c->guest);
 	if (taken) {
 		check_process(d, w, m);

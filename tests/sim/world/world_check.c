@@ -83,6 +83,8 @@ static bool has_volumes(struct world *w, const struct running *r, const struct g
 	vec_each(v, &g->volumes) {
 		const struct pool *p = model_pool(witness_model(w->witness), v->pool);
 
+		if (g->change.now && !guest_has_volume(g->change.now, v->pool, v->name))
+			continue;	/* it may be unplugged by now */
 		if (!p || !storage_world_mapped(w->disks, p->path, v->name, node_of(r)))
 			return false;
 	}

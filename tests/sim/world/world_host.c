@@ -266,6 +266,25 @@ static int driver_resize(void *drv, struct domain *domain, unsigned disk, uint64
 	return d->inner.ops->resize(d->inner.drv, domain, disk, bytes, done, ctx, ret_err);
 }
 
+static int driver_reset(void *drv, struct domain *domain, driver_done_fn *done, void *ctx, struct err *ret_err)
+{
+	struct world_driver *d = drv;
+
+	if (!world_point(d->node, WORLD_POINT_GUEST))
+		return is_dead(ret_err);
+	return d->inner.ops->reset(d->inner.drv, domain, done, ctx, ret_err);
+}
+
+static int driver_change(void *drv, struct domain *domain, const struct guest_spec *from, const struct domain_args *to, driver_done_fn *done,
+			 void *ctx, struct err *ret_err)
+{
+	struct world_driver *d = drv;
+
+	if (!world_point(d->node, WORLD_POINT_GUEST))
+		return is_dead(ret_err);
+	return d->inner.ops->change(d->inner.drv, domain, from, to, done, ctx, ret_err);
+}
+
 static void driver_grown(void *drv, struct domain *domain)
 {
 	struct world_driver *d = drv;
@@ -355,6 +374,8 @@ static const struct driver_ops driver_ops = {
 	.cancel_send = driver_cancel_send,
 	.activate = driver_activate,
 	.resume_source = driver_resume_source,
+	.reset = driver_reset,
+	.change = driver_change,
 	.resize = driver_resize,
 	.snapshot = driver_snapshot,
 	.snapshot_stop = driver_snapshot_stop,

@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A guest's two definitions in the ledger, and nodes that cannot run it. */
+#include "kit/kit.h"
+
+#include "arena/arena.h"
+#include "policy/offer.h"
+
+#include <string.h>
+
+static int setup(void **state)
+{
+	struct arena *a = *state = arena_new(3, false);
+
+	assert_int_equal(arena_apply(a, &(struct command){ .kind = CMD_LEVEL, .level = 6 }), 0);
+	arena_run(a, "web", 128, 1);
+	return 0;
+}
+
+static int teardown(void **state)
+{
+	arena_free(*state);
+	return 0;
+}
+
+static struct guest *definition(const struct guest *g, const char *spec, uint32_t memory)
+{
+	struct guest *def = mem_new(struct guest);
+
+	*def = (struct guest){ .name = "web",
+			       .uuid = g->uuid,
+			       .spec = mem_strdup(spec),
+			       .memory_mib = memory,
+			       .vcpus = 1,
+			       .on_crash = AFTER_RESTART,
+			       .restart_max = 3,
+			       .restart_window_s = 600 };
+	return def;
+}
+
+static struct command change(struct arena *a, uint32_t memory, bool devices)
+{
+	const struct guest *g = arena_guest(a, "web");
+	struct command c = { .kind = CMD_GUEST_CHANGE,
+			     .name = "web",
+			     .devices = devices,
+			     .epoch = g->owner.epoch,
+			     .size = g->revision,
+			     .guest = definition(g, "\"then\"", memory) };
+
+	c.guest->change.now = definition(g, "\"now\"", g->memory_mib);
+	return c;
+}
+
+static int order(struct arena *a, struct command c)
+{
+	return arena_apply(a, &c);
+}
+
+static void test_next_start(void **state)
+{
+	struct arena *a = *state;
+	const struct guest *g = arena_guest(a, "web");
+	struct command late = change(a, 300, false);
+
+	assert_int_equal(order(a, change(a, 2 * ARENA_MEMORY, false)), -ENOSPC);
+	assert_int_equal(order(a, change(a, 256, false)), 0);
+	assert_int_equal(order(a, late), -ESTALE);
+	assert_int_equal(arena_kind(a, CMD_GUEST_MIGRATE, "web", 2), 0);
+	arena_decide(a);
+	assert_int_equal(order(a, change(a, 256, true)), -EBUSY);
+	arena_migrate(a, "web");
+	assert_true(g->memory_mib == 128 && g->layout == 2 && g->next);
+	assert_int_equal(arena_ended(a, "web", END_CRASH), 0);
+	assert_true(g->memory_mib == 256 && !g->next);
+}
+
+static void test_end_during_a_change(void **state)
+{
+	struct arena *a = *state;
+	const struct guest *g = arena_guest(a, "web");
+
+	assert_int_equal(order(a, change(a, 256, true)), 0);
+	assert_int_equal(
+		order(a, (struct command){ .kind = CMD_OPERATION_DROP, .operation = g->operation }),
+		-EINVAL);
+	assert_int_equal(order(a, (struct command){ .kind = CMD_REPORT_STATE,
+						    .name = "web",
+						    .epoch = g->owner.epoch,
+						    .state = GUEST_IO_ERROR }),
+			 -ESTALE);
+	assert_int_equal(arena_ended(a, "web", END_CRASH), 0);
+	assert_true(g->memory_mib == 128 && !g->change.now && g->change.failed[0]);
+}
+
+static void test_only_some_nodes(void **state)
+{
+	struct arena *a = *state;
+	struct command c = change(a, 128, false);
+
+	for (uint32_t node = 1; node <= 3; node++) {
+		struct command report = { .kind = CMD_REPORT_OFFERS, .node = node };
+
+		offer_add(&report.offers, node == 3 ? "uefi tpm" : "tpm");
+		assert_int_equal(order(a, report), 0);
+	}
+	offer_add(&c.guest->wants, "tpm uefi");
+	assert_int_equal(order(a, c), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), 0);
+	assert_int_equal(arena_done(a, "web", OP_STOP, NULL), 0);
+	arena_decide(a);
+	assert_int_equal(arena_done(a, "web", OP_START, NULL), 0);
+	arena_is(a, "web", GUEST_RUNNING, 3);
+	assert_true(arena_kind(a, CMD_GUEST_MIGRATE, "web", 2) < 0);
+	assert_non_null(strstr(a->err.text, "lacks uefi"));
+}
+
+static int rename_to(struct arena *a, const char *name)
+{
+	struct command c = change(a, 128, false);
+
+	c.kind = CMD_GUEST_RENAME;
+	c.epoch = 0;
+	STRCPY(c.guest->name, name);
+	return order(a, c);
+}
+
+static void test_rename_keeps_rules(void **state)
+{
+	struct arena *a = *state;
+
+	arena_rules(a, "prefer web* on node n1 weight 1\n");
+	assert_int_equal(rename_to(a, "web2"), -EBUSY);
+	assert_int_equal(arena_ended(a, "web", END_POWEROFF), 0);
+	assert_int_equal(rename_to(a, "www"), -EBUSY);
+	assert_int_equal(rename_to(a, "web2"), 0);
+	assert_true(model_guest(a->m, "web2") && !model_guest(a->m, "web"));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(test_next_start, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_end_during_a_change, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_only_some_nodes, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_rename_keeps_rules, setup, teardown),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
