@@ -57,7 +57,7 @@ int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 
 bool cli_flag(const struct cli *cli, enum cli_option o)
 {
-	return cli->options[o] || (cli->verb && cli->verb->preset & UINT64_C(1) << o);
+	return cli->options[o] || (cli->verb && cli->verb->preset & OPT_BIT(o));
 }
 
 json_t *cli_forced(const struct cli *cli, json_t *params)
@@ -355,12 +355,12 @@ static void name_signs(struct cli *cli)
 /* The number of arguments, and options that this verb does not know. */
 static int check_args(struct cli *cli)
 {
-	uint64_t allowed = cli->verb->options | OPT(JSON) | OPT(SOCKET) | OPT(HELP);
+	cli_option_set allowed = cli->verb->options | OPT(JSON) | OPT(SOCKET) | OPT(HELP);
 	char verb[64];
 
 	where(cli, verb, sizeof(verb));
 	for (int o = 0; o < OPT_MAX; o++)
-		if (cli->options[o] && !(allowed & UINT64_C(1) << o))
+		if (cli->options[o] && !(allowed & OPT_BIT(o)))
 			return cli_error(cli, EXIT_USAGE, "%s: no option %s: see: domus %s --help",
 					 verb, cli_options[o].name, verb);
 	if (cli->n_args < cli->verb->min || (cli->verb->max >= 0 && cli->n_args > cli->verb->max))

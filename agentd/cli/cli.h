@@ -77,7 +77,9 @@ enum cli_option {
 	OPT_SHA256,
 	OPT_MAX
 };
-#define OPT(name) (UINT64_C(1) << OPT_##name)
+typedef unsigned __int128 cli_option_set;
+#define OPT_BIT(option) ((cli_option_set)1 << (option))
+#define OPT(name) OPT_BIT(OPT_##name)
 
 /* The world outside, so that tests can stand in for it. */
 struct cli_io {
@@ -118,10 +120,10 @@ struct cli_verb {
 	const char *name;		/* NULL ends a table; "": the noun alone */
 	const char *args;		/* for people */
 	int min, max;			/* of arguments; max -1: any */
-	uint64_t options;		/* besides --json, --socket, --help */
+	cli_option_set options;		/* besides --json, --socket, --help */
 	const char *help;
 	cli_fn *run;
-	uint64_t preset;		/* of an alias: flags that are as good as given */
+	cli_option_set preset;		/* of an alias: flags that are as good as given */
 };
 
 struct cli_noun {

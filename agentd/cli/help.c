@@ -78,12 +78,12 @@ static void verb_line(FILE *f, const struct cli_noun *noun, const struct cli_ver
 		fprintf(f, "  %-36s  %s\n", usage, v->help);
 }
 
-static void option_lines(FILE *f, uint64_t options)
+static void option_lines(FILE *f, cli_option_set options)
 {
 	for (int o = 0; o < OPT_MAX; o++) {
 		char text[64];
 
-		if (!(options & UINT64_C(1) << o))
+		if (!(options & OPT_BIT(o)))
 			continue;
 		snprintf(text, sizeof(text), "%s%s%s", cli_options[o].name,
 			 cli_options[o].argument ? " " : "",
@@ -105,7 +105,7 @@ void cli_help(FILE *f)
 
 void cli_help_noun(FILE *f, const struct cli_noun *noun)
 {
-	uint64_t options = 0;
+	cli_option_set options = 0;
 
 	fprintf(f, "domus %s: %s\n\n", noun->name, noun->help);
 	for (const struct cli_verb *v = noun->verbs; v->name; v++) {

@@ -19,7 +19,9 @@ _domus_argument() {
 	*GUEST*) _domus_names guest ;;&
 	NODE | NODES | OLD | *'|NODE') _domus_names node ;;&
 	POOL) _domus_names pool ;;&
-	*POOL/*) _domus_volumes ;;&
+	add'|'*) echo "${1//|/ }" ;;&
+	insert) echo insert eject ;;&
+	*POOL/* | *VOLUME*) _domus_volumes ;;&
 	FILE*) compgen -f -- "$2" ;;&
 	AGENT*) compgen -c -- fence_ ;;
 	esac

@@ -73,6 +73,8 @@ CHANGES = {
     "guest stay", "guest manage",
     # These need a screen and ssh, or are another name of a verb: test_reach.py tries them.
     "guest vnc", "guest screenshot", "guest send-key", "guest top",
+    # test_machine.py tries these.
+    *(f"guest {verb}" for verb in "fact disk nic media edit rename clone delete reboot reset".split()),
     # Not for people: test_ocf.py tries them through the resource agents.
     *(f"resource {verb}" for verb in "read probe end show define start stop migrate".split())}
 

@@ -116,6 +116,31 @@ def test_a_raw_volume_migrates(cluster: list[Machine], figure) -> None:
     cluster[0].sh("/opt/domus guest stop raw1 --now")
 
 
+def test_plugged_volumes_and_vlans(cluster: list[Machine]) -> None:
+    """What a namespace cannot show: logical volumes that come and go, and a bridge that knows VLANs."""
+    first, second = cluster
+    for machine in cluster:
+        machine.sh("ip link set br0 type bridge vlan_filtering 1")
+    run_guest(cluster, "plug1", 9, "8M")
+    domus(first, "guest disk add plug1 8M")
+    domus(first, "guest nic add plug1 br0 vlan=8")
+    domus(first, "guest pause plug1")
+    domus(first, "snapshot create plug1 paused")
+    assert not active(first, "plug1+paused")
+    domus(first, "guest resume plug1")
+    migrate(cluster, "plug1", 9)
+    assert active(second, "plug1--disk1")
+    domus(first, "guest disk remove plug1 disk1")
+    assert not active(second, "plug1--disk1")
+    domus(first, "guest nic set plug1 net0 vlan=7")
+    taps = [port["vlans"] for port in json.loads(second.sh("bridge -j vlan")) if port["ifname"].startswith("dom")]
+    assert taps == [[{"vlan": vlan, "flags": ["PVID", "Egress Untagged"]}] for vlan in (7, 8)]
+    assert not fetch(second, 9)
+    domus(first, "guest nic set plug1 net0 vlan=")
+    wait_for(lambda: fetch(second, 9), START_S, "the guest is back in the usual VLAN", 0.5)
+    domus(first, "guest destroy plug1")
+
+
 def test_a_raw_volume_is_kept_while_its_guest_runs(cluster: list[Machine]) -> None:
     """Its copy holds one moment, and is as large as the volume, which ends within an extent. Nothing stays mapped but what the guest has."""
     first = cluster[0]

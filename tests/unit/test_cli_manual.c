@@ -61,7 +61,7 @@ static int check_verb(const char *manual, const struct cli_noun *noun, const str
 		return 1;
 	}
 	for (int o = 0; o < OPT_MAX; o++) {
-		if (!(verb->options & ~GENERAL & UINT64_C(1) << o) ||
+		if (!(verb->options & ~GENERAL & OPT_BIT(o)) ||
 		    strstr(buf_cstr(&shown), cli_options[o].name))
 			continue;
 		print_error("%s: domus %s: %s is missing\n", MANUAL, buf_cstr(&name),

@@ -308,7 +308,7 @@ static void tell_report(struct world *w, const struct model *m, const struct com
 						   : op->guest;
 	_cleanup_(buf_free) struct buf text = { 0 };
 
-	if (c->ok && !op->volume[0])
+	if (c->ok && !op->volume[0] && op->kind != OP_CHANGE && op->kind != OP_RESET)
 		return;
 	buf_printf(&text, "%s %s at %s", op_kind_text(op->kind), c->ok ? "done" : "failed",
 		   model_node_name(m, op->node));
