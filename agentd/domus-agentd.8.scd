@@ -37,6 +37,9 @@ is away they are not watched; the rest of the cluster waits 30 seconds for it, t
 *--accel* *auto*|*kvm*|*tcg*
 	How guests run. auto finds out once per boot whether KVM can run a stock guest. Default: auto.
 
+*--cgroup* _DIR_
+	Each new guest gets a cgroup in this folder of the cgroup2 tree, with its *cpu_weight* and no limit for memory. The systemd unit gives /sys/fs/cgroup/domus-guests.
+
 *--memory-mib* _N_
 	Memory for guests and for their QEMU, which counts as up to 116 MiB beside each guest's own, and 32 MiB for each qcow2 image. Default: the
 	machine's, less 512 MiB or a quarter, whichever is less.

@@ -140,10 +140,12 @@ static const struct storage_backend *const *list_backends(struct agent *a)
 
 static int open_parts(struct agent *a, struct err *ret_err)
 {
-	struct qemu_conf qemu = { .run_dir = a->options.run_dir, .accel = a->options.accel, .console_group = PROTO_GROUP };
+	char launcher[PATH_MAX];
+	struct qemu_conf qemu = { .launcher = launcher, .cgroup = a->options.cgroup, .run_dir = a->options.run_dir, .accel = a->options.accel, .console_group = PROTO_GROUP };
 	struct engine_conf conf = { .memory_mib = a->options.memory_mib, .cpus = a->options.cpus, .version = DOMUS_VERSION, .ha = ha_conf_default };
 	struct children children = child_runner_children(a->children);
 
+	find_helper("domus-launch", launcher);
 	if (mkdir(a->options.run_dir, 0755) < 0 && errno != EEXIST)
 		return err_set(ret_err, -errno, "%s: the run folder cannot be made", a->options.run_dir);
 	/* Two agents with one life and one set of guests would undo each other's work, whatever their ledgers. */

@@ -13,7 +13,7 @@
 static const struct option table[] = {
 	{ "run-dir", required_argument, NULL, 'r' },	{ "state-dir", required_argument, NULL, 's' },
 	{ "fence-dir", required_argument, NULL, 'f' },	{ "accel", required_argument, NULL, 'a' },
-	{ "secrets-dir", required_argument, NULL, 'p' },
+	{ "secrets-dir", required_argument, NULL, 'p' }, { "cgroup", required_argument, NULL, 'c' },
 	{ "memory-mib", required_argument, NULL, 'm' }, { "socket", required_argument, NULL, 'S' },
 	{ "debug", no_argument, NULL, 'd' },		{ "methods", no_argument, NULL, 'M' },
 	{ "version", no_argument, NULL, 'v' },		{ "help", no_argument, NULL, 'h' },
@@ -27,6 +27,7 @@ static const char help[] =
 	"  --state-dir DIR   the ledger; default /var/lib/domus\n"
 	"  --fence-dir DIR   where fence agents are; default /usr/sbin\n"
 	"  --secrets-dir DIR passwords and keys for servers of pools and images; default /etc/domus\n"
+	"  --cgroup DIR      where each guest gets a cgroup with its weight; default: none\n"
 	"  --accel WHAT      kvm, tcg, or auto: whichever works; default auto\n"
 	"  --memory-mib N    memory for guests; default: the machine's, less 512 MiB (or a quarter, if that is less)\n"
 	"  --socket SUFFIX   tells this agent's socket from others' in one network namespace\n"
@@ -69,6 +70,7 @@ static int set(struct options *o, int option, const char *value)
 	case 's': o->state_dir = value; return value[0] == '/' ? 0 : usage("--state-dir must be an absolute path", value);
 	case 'f': o->fence_dir = value; return value[0] == '/' ? 0 : usage("--fence-dir must be an absolute path", value);
 	case 'p': o->secrets_dir = value; return value[0] == '/' ? 0 : usage("--secrets-dir must be an absolute path", value);
+	case 'c': o->cgroup = value; return value[0] == '/' ? 0 : usage("--cgroup must be an absolute path", value);
 	case 'a':
 		o->accel = accel_parse(value);
 		return o->accel == ACCEL_INVALID ? usage("--accel must be auto, kvm or tcg", value) : 0;

@@ -13,6 +13,7 @@ struct options {
 	const char *state_dir;		/* the ledger */
 	const char *fence_dir;		/* where fence agents are */
 	const char *secrets_dir;	/* what this node has to show to servers */
+	const char *cgroup;		/* for the guests' cgroups, or NULL */
 	const char *socket;		/* suffix of the local socket's name, or NULL */
 	enum accel accel;
 	uint64_t memory_mib;		/* for guests; default: the machine's, less 512 MiB or a quarter, whichever is less */

@@ -32,6 +32,7 @@ The first value is the default. A running guest takes a key with a + at once, an
 + vcpus             1; grows at once up to vcpus_max, shrinks at a start
   vcpus_max
   cpu               see PROCESSOR
+  cpu_weight        100 for each processor: its share of a busy node
   firmware          bios, uefi
   secure_boot       false; needs uefi, and trusts Microsoft's keys
   tpm               false; a TPM 2.0, without a maker's certificate

@@ -119,8 +119,9 @@ The stream is neither encrypted nor authenticated yet: use a network of its own 
 
 # THE QEMU DRIVER
 
-The process is started by *-daemonize*, so it is no child of the agent; its start has succeeded when the command returns with
-status 0. A pidfd tells of its death at once. Its files are in _RUN_/guests:
+*domus-launch* starts the process, so it is no child of the agent. QEMU opens the files of its command line as root, and then runs as the user and group 1900000000 plus its pid, in a
+sandbox that denies new processes. It gets each later file as a descriptor, and secrets in _UUID_.home, which it can only read. A guest of an earlier version stays root until it
+migrates or starts again; swtpm is root. A pidfd tells of its death at once. Its files are in _RUN_/guests:
 
 _UUID_.json
 	The run record: pid, start time of the process, epoch, what it was made for, whether it ever ran, which storage servers it was connected to. Replaced at once and

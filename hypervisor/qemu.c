@@ -80,6 +80,7 @@ int qemu_save_record(struct domain *d, struct err *ret_err)
 void qemu_remove_files(const struct qemu *q, const struct id *uuid)
 {
 	qemu_consoles_remove(q, uuid);
+	qemu_home_remove(q, uuid);
 	qemu_record_remove(q->dir, uuid);
 }
 
@@ -364,6 +365,8 @@ static void qemu_free(void *drv)
 	if (q->cpu_probe)
 		q->children.ops->cancel(q->children.ctx, q->cpu_probe);
 	free(q->cpus);
+	free(q->launcher);
+	free(q->cgroup);
 	free(q->binary);
 	free(q->machine);
 	free(q->run_dir);
@@ -446,6 +449,8 @@ static struct qemu *qemu_new(const struct qemu_conf *conf)
 	struct qemu *q = mem_new(struct qemu);
 
 	q->binary = or_default(conf->binary, "/usr/bin/qemu-system-x86_64");
+	q->launcher = or_default(conf->launcher, "/usr/sbin/domus-launch");
+	q->cgroup = conf->cgroup ? mem_strdup(conf->cgroup) : NULL;
 	q->machine = or_default(conf->machine, "pc-q35-7.2");
 	q->run_dir = or_default(conf->run_dir, "/run/domus");
 	q->dir = below(q->run_dir, "/guests");

@@ -11,6 +11,8 @@
 /* Texts are copied by qemu_driver_new; NULL or 0 gives the default named here. */
 struct qemu_conf {
 	const char *binary;   /* absolute; /usr/bin/qemu-system-x86_64 */
+	const char *launcher; /* absolute; /usr/sbin/domus-launch */
+	const char *cgroup;   /* a folder in the tree of cgroup2, for those of all guests; none */
 	const char *run_dir;  /* on tmpfs, ours alone; /run/domus */
 	const char *machine;  /* fixed version, the same on all nodes; pc-q35-7.2 */
 	/* Its members may use consoles and screens (not monitors); NULL, or none of that name: root alone */

@@ -206,7 +206,7 @@ static void put_machine(const struct qemu_argv_args *a, struct qemu_argv *argv)
 
 /*
  * The vCPUs wait for our word (-S), the process outlives the guest so that the cause can be read,
- * and a panic shows. The sandbox cannot deny spawning, since -daemonize forks after it is up.
+ * and a panic shows. The sandbox has to let QEMU change its user, which it can do only once.
  */
 static void put_manners(const struct qemu_argv_args *a, struct qemu_argv *argv)
 {
@@ -220,7 +220,7 @@ static void put_manners(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	add(argv, "-S");
 	add2(argv, "-msg", "timestamp=off");
 	if (!a->sandbox_off)
-		add2(argv, "-sandbox", "on,obsolete=deny,resourcecontrol=deny");
+		add2(argv, "-sandbox", "on,obsolete=deny,spawn=deny,resourcecontrol=deny");
 }
 
 static void put_socket(const struct qemu_argv_args *a, struct qemu_argv *argv, const char *id,
@@ -432,7 +432,6 @@ void qemu_argv_build(const struct qemu_argv_args *a, struct qemu_argv *ret_argv)
 	if (a->incoming)
 		add2(&argv, "-incoming", "defer");
 	add2(&argv, "-pidfile", pidfile);
-	add(&argv, "-daemonize");
 	vec_push(&argv.args, NULL);
 	argv.args.n--;
 	*ret_argv = argv;

@@ -50,6 +50,8 @@ char *qemu_path(const char *dir, const struct id *uuid, const char *suffix);
 #define QEMU_PORT_SOCKET   "port" /* the host's end of the guest's port */
 #define QEMU_TPM_SOCKET    "tpm"
 #define QEMU_TPM_PIDFILE   "tpm.pid"
+#define QEMU_HOME          "home"
+#define QEMU_CGROUP        "guest"
 #define QEMU_PIDFILE       "pid"
 #define QEMU_RECORD        "json"
 

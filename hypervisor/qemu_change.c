@@ -122,7 +122,7 @@ static int begin_action(struct domain *d, const struct qemu_action *a, struct er
 	if (a->act == ACT_WIRE)
 		return qemu_wire(d, &a->nic, wired, &d->change.child, ret_err);
 	if (a->act != ACT_TAP) {
-		qmp_conn_call(d->qmp, a->command, a->arguments, answered, d);
+		qemu_lend(d, a->command, a->arguments, answered, d);
 		return 0;
 	}
 	fd = qemu_tap_open(&d->info.uuid, a->nic.at.slot, &a->nic, ret_err);

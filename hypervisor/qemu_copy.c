@@ -55,7 +55,7 @@ static void open_target(struct domain *d, unsigned disk, const char *path)
 	jsonw_kv_bool(&w, "direct", !d->q->cache_writeback);
 	jsonw_object_end(&w);
 	jsonw_object_end(&w);
-	qmp_conn_call(d->qmp, "blockdev-add", buf_cstr(&args), opened, d);
+	qemu_lend(d, "blockdev-add", buf_cstr(&args), opened, d);
 }
 
 void qemu_copies_open(struct domain *d, const struct snapshot_params *params)

@@ -5,7 +5,11 @@
  * look. A process whose record holds no pid yet never ran: it is only cleared away. */
 #include "qemu_int.h"
 
+#include "base/program.h"
+#include "launch.h"
+
 #include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -124,7 +128,7 @@ static void created(void *ctx, const struct err *err, const struct json_t *data)
 	qemu_step_done(d, err);
 }
 
-/* QEMU is up and its first process has ended. */
+/* QEMU is up and its launcher has ended. */
 static int came_up(struct domain *d, struct err *ret_err)
 {
 	int pid = qemu_pidfile_read(d->q->dir, &d->info.uuid), r;
@@ -141,13 +145,12 @@ static int came_up(struct domain *d, struct err *ret_err)
 	return r < 0 ? r : qemu_connect(d, ret_err);
 }
 
-/* The first process was killed at its deadline, but the one that it had forked may live. */
+/* The launcher was killed at its deadline, but QEMU may live. */
 static void kill_unattached(struct domain *d)
 {
-	int pid = qemu_pidfile_read(d->q->dir, &d->info.uuid);
-	uint64_t start;
+	int pid = qemu_proc_find(d->q->dir, &d->info.uuid, 0);
 
-	if (pid && qemu_proc_check(pid, d->q->dir, &d->info.uuid, &start) == 0)
+	if (pid > 0)
 		kill(pid, SIGKILL);
 }
 
@@ -193,15 +196,21 @@ static void spawned(void *ctx, const struct child_end *end)
 
 static int launch(struct domain *d, struct err *ret_err)
 {
-	struct child_spec spec = {
-		.argv = (const char *const *)d->argv.args.v,
-		.fds = d->taps.fds,
-		.n_fds = d->taps.n,
-		.deadline_us = SPAWN_TIMEOUT_US,
-	};
+	const struct qemu *q = d->q;
+	_cleanup_(mem_freep) char *home = qemu_path(q->dir, &d->info.uuid, QEMU_HOME), *monitor = qemu_path(q->dir, &d->info.uuid, QEMU_AGENT_SOCKET);
+	_cleanup_(mem_freep) char *cgroup = q->cgroup ? qemu_path(q->cgroup, &d->info.uuid, QEMU_CGROUP) : NULL;
+	_cleanup_(mem_freep) const char **argv = mem_alloc0((LAUNCH_QEMU + d->argv.args.n + 1) * sizeof(*argv));
+	struct child_spec spec = { .argv = argv, .fds = d->taps.fds, .n_fds = d->taps.n, .deadline_us = SPAWN_TIMEOUT_US };
+	char weight[16];
+	const char *const head[LAUNCH_QEMU] = { q->launcher, home, monitor, cgroup ?: "", weight };
 
-	qemu_argv_set_accel(&d->argv, d->q->accel);
-	return d->q->children.ops->spawn(d->q->children.ctx, &spec, spawned, d, &d->child, ret_err);
+	if (access(q->binary, X_OK) < 0)
+		return err_set(ret_err, -ENOENT, "cannot run %s: %s", q->binary, program_missing_at(q->binary) ?: strerror(errno));
+	snprintf(weight, sizeof(weight), "%u", d->cpu_weight);
+	qemu_argv_set_accel(&d->argv, q->accel);
+	memcpy(argv, head, sizeof(head));
+	memcpy(argv + LAUNCH_QEMU, d->argv.args.v, d->argv.args.n * sizeof(*argv));
+	return q->children.ops->spawn(q->children.ctx, &spec, spawned, d, &d->child, ret_err);
 }
 
 static void prepared(void *ctx, const struct child_end *end)
@@ -292,6 +301,7 @@ static void build_argv(struct domain *d, const struct domain_args *args, bool in
 	struct qemu_argv_args a = qemu_args_of(d->q, args, devices);
 
 	a.incoming = incoming;
+	d->cpu_weight = args->spec->cpu_weight ?: 100 * (args->spec->vcpus < 100 ? args->spec->vcpus : 100);
 	qemu_argv_build(&a, &d->argv);
 	qemu_plan_start(&a, &d->change.plan);
 	d->record.untuned = d->change.plan.n > 0;
@@ -346,6 +356,7 @@ static int make(struct qemu *q, const struct domain_args *args, enum step step,
 		.epoch = args->epoch,
 		.incoming = step == STEP_PREPARE_IN,
 		.vnc = args->spec->vnc,
+		.confined = true,
 		.pluggable = args->layout >= 2,
 	};
 	struct domain *d;

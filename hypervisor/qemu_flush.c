@@ -54,12 +54,15 @@ static void nodes_known(void *ctx, const struct err *err, const struct json_t *d
 	const struct child_spec spec = { .argv = argv, .deadline_us = FIRST_US };
 	struct domain *d = ctx;
 	const json_t *node;
+	char paths[ARRAY_SIZE(argv)][PATH_MAX];
 	struct err failed;
 	size_t i, n = 2;
 
 	json_array_foreach(data, i, node)
-		if (is_written(node) && n < ARRAY_SIZE(argv) - 1)
-			argv[n++] = qmp_str(node, "file");
+		if (is_written(node) && n < ARRAY_SIZE(argv) - 1) {
+			argv[n] = qemu_real_path(d, qmp_str(node, "file"), paths[n]);
+			n++;
+		}
 	if (err->code || n == 2 || d->flush.child ||
 	    d->q->children.ops->spawn(d->q->children.ctx, &spec, synced, d, &d->flush.child,
 				      &failed) < 0)

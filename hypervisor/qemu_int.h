@@ -13,6 +13,7 @@
 #include "steps.h"
 #include "stream.h"
 
+#include <limits.h>
 #include <sys/types.h>
 
 #define QEMU_ADDRESS_MAX 80 /* tcp:[IPv6]:port */
@@ -23,7 +24,7 @@ struct qemu {
 	struct children children;
 	const struct driver_events *events;
 	void *ctx;
-	char *binary, *machine, *run_dir;
+	char *binary, *machine, *run_dir, *launcher, *cgroup;
 	char *dir, *console_dir; /* run_dir/guests, run_dir/consoles */
 	gid_t console_gid;       /* -1: consoles are root's alone */
 	bool cache_writeback, sandbox_off;
@@ -102,6 +103,7 @@ struct domain {
 	struct domain_info info;
 	struct qemu_record record; /* as it stands in the run folder */
 	int pidfd;
+	int last_fdset;
 	int words; /* its standard error while it receives (qemu_words.c), or -1 */
 	struct loop_fd *pid_watch;
 	struct qmp_conn *qmp;
@@ -125,6 +127,7 @@ struct domain {
 	struct qemu_argv argv, before; /* QEMU, and the program that has to run before it, if any */
 	struct child *child;
 	VEC(struct spec_nic) nics;
+	uint32_t cpu_weight;
 	bool waits; /* to be started, see qemu_create_go_on */
 	/* Held from the start of the process, by the agent that made it, to its end: */
 	struct qemu_taps taps;
@@ -185,6 +188,22 @@ void qemu_create_release(struct domain *d);
 
 /* The result points into @args and to @devices, which is filled. */
 struct qemu_argv_args qemu_args_of(const struct qemu *q, const struct domain_args *args, bool devices[static SPEC_DRIVES_MAX]);
+
+/* qemu_home.c */
+char *qemu_home_path(const struct domain *d, const char *name); /* on the heap */
+struct json_t *qemu_home_name(const struct domain *d, const char *name); /* the same as QEMU has to call it */
+int qemu_home_put(const struct domain *d, const char *name, const void *data, size_t len, struct err *ret_err);
+void qemu_home_secrets(const struct domain *d, struct json_t *object); /* its "file" or "dir" becomes a copy there */
+void qemu_home_remove(const struct qemu *q, const struct id *uuid);
+
+/* qemu_lend.c */
+/*
+ * As qmp_conn_call, and QEMU gets the files that a blockdev-add, an object-add or a screendump names. The agent itself opens them:
+ * not for places that may hang.
+ */
+void qemu_lend(struct domain *d, const char *command, const char *arguments, qmp_done_fn *done, void *ctx);
+/* What QEMU calls @file: returns @file, or @ret. */
+const char *qemu_real_path(const struct domain *d, const char *file, char ret[static PATH_MAX]);
 
 /* qemu_change.c */
 int qemu_change(void *drv, struct domain *d, const struct guest_spec *from, const struct domain_args *to, driver_done_fn *done, void *ctx,

@@ -76,8 +76,8 @@ static void nodes_known(void *ctx, const struct err *err, const struct json_t *d
 		return;
 	json_array_foreach (data, i, node) {
 		int disk = disk_in(qmp_str(node, "node-name"), "disk", QEMU_DISK_FILE);
-		uint64_t size = disk < 0 ? 0 : size_of(qmp_str(node, "file"));
-		char name[32];
+		char name[32], path[PATH_MAX];
+		uint64_t size = disk < 0 ? 0 : size_of(qemu_real_path(d, qmp_str(node, "file"), path));
 
 		if (!size)
 			continue;

@@ -88,7 +88,7 @@ static void dump_screen(struct domain *d)
 	jsonw_kv_str(&j, "filename", path);
 	jsonw_kv_str(&j, "format", "png");
 	jsonw_object_end(&j);
-	qmp_conn_call(d->qmp, "screendump", args.data, screen_dumped, d);
+	qemu_lend(d, "screendump", args.data, screen_dumped, d);
 }
 
 static void disks_counted(void *ctx, const struct err *err, const struct json_t *data)

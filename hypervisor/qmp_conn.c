@@ -4,6 +4,7 @@
 
 #include "base/vec.h"
 
+#include <jansson.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
@@ -27,13 +28,15 @@ struct call {
 	qmp_done_fn *done;
 	void *ctx;
 	struct env_timer *timer;
+	struct buf line; /* while it is held back */
+	int fd;		 /* that goes with it, likewise; else -1 */
+	bool oob, passes;
 };
 
 /* A descriptor that goes with the byte @at of what waits; @fd -1: none. */
 struct passed {
 	int fd;
 	size_t at;
-	bool held;	/* in @held, not in @out */
 };
 
 /* Invariant: @fd is -1 and @watch NULL once the connection has ended. */
@@ -44,7 +47,7 @@ struct qmp_conn {
 	const struct qmp_conn_events *events;
 	void *ctx;
 	struct qmp_reader reader;
-	struct buf out, held; /* @held: commands that wait for the handshake */
+	struct buf out;
 	struct passed passed;
 	bool greeted, ready, closed_told;
 	uint64_t last_id;
@@ -67,6 +70,14 @@ static struct call *call_take(struct qmp_conn *c, uint64_t id)
 	return NULL;
 }
 
+static void call_free(struct call *call)
+{
+	if (call->fd >= 0)
+		close(call->fd);
+	buf_free(&call->line);
+	free(call);
+}
+
 static void call_answer(struct call *call, const struct err *err, const struct json_t *data)
 {
 	struct err named = *err;
@@ -74,7 +85,7 @@ static void call_answer(struct call *call, const struct err *err, const struct j
 	if (named.code)
 		err_prefix(&named, call->name);
 	call->done(call->ctx, &named, data);
-	free(call);
+	call_free(call);
 }
 
 /* Ends the connection; those who wait are told from the loop. */
@@ -183,7 +194,7 @@ static ssize_t send_passed(struct qmp_conn *c)
 
 static ssize_t send_some(struct qmp_conn *c)
 {
-	bool passes = c->passed.fd >= 0 && !c->passed.held;
+	bool passes = c->passed.fd >= 0;
 	ssize_t n;
 
 	if (passes && c->passed.at == 0)
@@ -212,50 +223,81 @@ static void conn_write(struct qmp_conn *c)
 	loop_fd_events(c->watch, c->out.len > 0 ? POLLIN | POLLOUT : POLLIN);
 }
 
-static struct call *call_add(struct qmp_conn *c, struct buf *out, const char *execute,
-			     const char *arguments, bool oob, qmp_done_fn *done, void *ctx)
+static void release(struct qmp_conn *c, struct call *call)
+{
+	if (call->fd >= 0) {
+		forget_passed(c);
+		c->passed = (struct passed){ call->fd, c->out.len };
+	}
+	call->fd = -1;
+	buf_add(&c->out, call->line.data, call->line.len);
+	buf_free(&call->line);
+}
+
+/*
+ * Calls wait for the handshake. QEMU reads ahead and keeps only the last descriptor, so a second one
+ * waits until the first is taken, and with it all later calls that keep their order.
+ */
+static void release_all(struct qmp_conn *c)
+{
+	static const struct err deaf = { .code = -EPIPE, .text = "QMP: QEMU reads no commands" };
+	size_t passing = 0, held = 0;
+
+	for (size_t i = 0; c->fd >= 0 && i < c->calls.n; i++) {
+		struct call *call = c->calls.v[i];
+
+		passing += call->passes;
+		if (c->ready && call->line.len && (passing < 2 || call->oob))
+			release(c, call);
+		held += call->line.len;
+	}
+	if (c->out.len + held > OUT_MAX)
+		conn_hang_up(c, &deaf);
+	conn_write(c);
+}
+
+static struct call *call_add(struct qmp_conn *c, const char *execute, const char *arguments, bool oob, int fd, qmp_done_fn *done, void *ctx)
 {
 	struct call *call = mem_new(struct call);
-	struct err deaf;
 
-	call->conn = c;
-	call->id = ++c->last_id;
-	call->done = done;
-	call->ctx = ctx;
+	*call = (struct call){ .conn = c, .id = ++c->last_id, .done = done, .ctx = ctx, .fd = fd, .oob = oob, .passes = fd >= 0 };
 	STRCPY(call->name, execute);
 	vec_push(&c->calls, call);
 	env_timer(&c->env, &call->timer, QMP_TIMEOUT_US, call_late, call);
-	qmp_command(out, call->id, execute, arguments, oob);
-	if (out->len > OUT_MAX) {
-		err_set(&deaf, -EPIPE, "QMP: QEMU reads no commands");
-		conn_hang_up(c, &deaf);
-	}
+	qmp_command(&call->line, call->id, execute, arguments, oob);
+	release_all(c);
 	if (c->fd < 0) /* ended before, or just now: the answer says so, from the loop */
 		env_defer(&c->env, &c->end_timer, conn_end, c);
-	conn_write(c);
 	return call;
 }
 
 void qmp_conn_call(struct qmp_conn *c, const char *execute, const char *arguments,
 		   qmp_done_fn *done, void *ctx)
 {
-	call_add(c, c->ready ? &c->out : &c->held, execute, arguments, false, done, ctx);
+	call_add(c, execute, arguments, false, -1, done, ctx);
+}
+
+void qmp_conn_callf(struct qmp_conn *c, const char *execute, qmp_done_fn *done, void *ctx, const char *fmt, ...)
+{
+	_cleanup_(mem_freep) char *text = NULL;
+	json_auto_t *arguments = NULL;
+	va_list ap;
+
+	va_start(ap, fmt);
+	arguments = json_vpack_ex(NULL, 0, fmt, ap);
+	va_end(ap);
+	text = json_dumps(arguments, JSON_COMPACT);
+	qmp_conn_call(c, execute, text, done, ctx);
 }
 
 void qmp_conn_call_fd(struct qmp_conn *c, const char *execute, const char *arguments, int fd, qmp_done_fn *done, void *ctx)
 {
-	struct buf *out = c->ready ? &c->out : &c->held;
-
-	forget_passed(c);
-	c->passed = (struct passed){ fd, out->len, !c->ready };
-	call_add(c, out, execute, arguments, false, done, ctx);
-	if (c->fd < 0)
-		forget_passed(c);
+	call_add(c, execute, arguments, false, fd, done, ctx);
 }
 
 void qmp_conn_call_slow(struct qmp_conn *c, const char *execute, const char *arguments, qmp_done_fn *done, void *ctx)
 {
-	struct call *call = call_add(c, c->ready ? &c->out : &c->held, execute, arguments, false, done, ctx);
+	struct call *call = call_add(c, execute, arguments, false, -1, done, ctx);
 
 	call->slow = true;
 	env_timer(&c->env, &call->timer, QMP_SLOW_US, call_late, call);
@@ -264,7 +306,7 @@ void qmp_conn_call_slow(struct qmp_conn *c, const char *execute, const char *arg
 void qmp_conn_call_oob(struct qmp_conn *c, const char *execute, const char *arguments,
 		       qmp_done_fn *done, void *ctx)
 {
-	call_add(c, c->ready ? &c->out : &c->held, execute, arguments, true, done, ctx);
+	call_add(c, execute, arguments, true, -1, done, ctx);
 }
 
 static void handshake_done(void *ctx, const struct err *err, const struct json_t *data)
@@ -278,11 +320,6 @@ static void handshake_done(void *ctx, const struct err *err, const struct json_t
 	}
 	c->ready = true;
 	env_cancel(&c->env, &c->greet_timer);
-	if (c->passed.held)
-		c->passed = (struct passed){ c->passed.fd, c->passed.at + c->out.len, false };
-	buf_add(&c->out, c->held.data, c->held.len);
-	buf_free(&c->held);
-	conn_write(c);
 }
 
 static void on_greeting(struct qmp_conn *c, struct qmp_msg *msg)
@@ -291,8 +328,8 @@ static void on_greeting(struct qmp_conn *c, struct qmp_msg *msg)
 	if (c->greeted)
 		return;
 	c->greeted = true;
-	call_add(c, &c->out, "qmp_capabilities", "{\"enable\":[\"oob\"]}", false, handshake_done,
-		 c);
+	release(c, call_add(c, "qmp_capabilities", "{\"enable\":[\"oob\"]}", false, -1, handshake_done, c));
+	conn_write(c);
 }
 
 /* An answer that nobody waits for any more came after its deadline. */
@@ -302,6 +339,7 @@ static void on_answer(struct qmp_conn *c, struct qmp_msg *msg)
 
 	if (call)
 		call_answer(call, &msg->err, msg->data);
+	release_all(c);
 }
 
 static void on_event(struct qmp_conn *c, struct qmp_msg *msg)
@@ -401,11 +439,10 @@ void qmp_conn_free(struct qmp_conn *c)
 	env_cancel(&c->env, &c->greet_timer);
 	for (size_t i = 0; i < c->calls.n; i++) {
 		env_cancel(&c->env, &c->calls.v[i]->timer);
-		free(c->calls.v[i]);
+		call_free(c->calls.v[i]);
 	}
 	vec_free(&c->calls);
 	buf_free(&c->out);
-	buf_free(&c->held);
 	qmp_reader_free(&c->reader);
 	free(c);
 }

@@ -45,6 +45,8 @@ qmp_done_fn qmp_ignore;
 /* @arguments: a JSON object or NULL. */
 void qmp_conn_call(struct qmp_conn *c, const char *execute, const char *arguments,
 		   qmp_done_fn *done, void *ctx);
+/* The same with arguments as for json_pack. */
+void qmp_conn_callf(struct qmp_conn *c, const char *execute, qmp_done_fn *done, void *ctx, const char *fmt, ...);
 /*
  * The same for what works at the tables of an image: QEMU answers nobody meanwhile, and a snapshot of 600 GiB took 10 s. Calls that come
  * after it wait as long.
@@ -52,8 +54,7 @@ void qmp_conn_call(struct qmp_conn *c, const char *execute, const char *argument
 void qmp_conn_call_slow(struct qmp_conn *c, const char *execute, const char *arguments, qmp_done_fn *done, void *ctx);
 #define QMP_SLOW_US (1800 * US_PER_S)
 /*
- * The same with a descriptor beside it, which QEMU gets a copy of; @fd is closed here in any case. One at a time: another one that has not
- * been sent yet goes.
+ * The same with a descriptor beside it, which QEMU gets a copy of; @fd is closed here in any case.
  */
 void qmp_conn_call_fd(struct qmp_conn *c, const char *execute, const char *arguments, int fd, qmp_done_fn *done, void *ctx);
 /* Out of band: works while QEMU's main loop is stuck. */

@@ -13,3 +13,10 @@ hypervisor.units += keys
 hypervisor.adapters += qemu_change.c qemu_wire.c qemu_state.c qemu_offers.c
 hypervisor.units += machines
 MANUALS += hypervisor/guest.5.scd
+
+hypervisor.adapters += qemu_home.c qemu_lend.c
+PROGRAMS += domus-launch
+domus-launch.main := hypervisor/launch/main.c
+domus-launch.may := base hypervisor
+domus-launch.install := sbin
+unit golden: $(B)/bin/domus-launch

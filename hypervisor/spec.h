@@ -103,7 +103,7 @@ struct guest_spec {
 	enum spec_firmware firmware;
 	enum spec_clock clock;
 	bool secure_boot, tpm, tablet, no_balloon, cloud_init;
-	uint32_t vcpus_max, memory_max_mib, serials, ports;
+	uint32_t vcpus_max, memory_max_mib, serials, ports, cpu_weight;
 	VEC(struct spec_disk) cdroms;
 	VEC(struct spec_boot) boot;
 	struct spec_disk uefi_vars, tpm_state;

@@ -65,6 +65,7 @@ const struct spec_key spec_keys[] = {
 	TOP(cloud_init, flag),
 	TOP(cmdline, text, FIRST),
 	TOP(cpu, cpu, FIRST),
+	TOP(cpu_weight, number, RANGE(1, 10000)),
 	TOP(description, text),
 	TOP(disks, disks, ALWAYS, .max = SPEC_DISKS_MAX),
 	TOP(firmware, choice, WORDS("bios", "uefi")),

@@ -215,9 +215,20 @@ static inline void on_done(void *ctx, const struct err *err)
 	answer->err = *err;
 }
 
+/* The one that was built with this test. */
+static inline const char *launcher(void)
+{
+	static char path[4200];
+
+	assert_non_null(realpath("/proc/self/exe", path));
+	strcpy(strrchr(path, '/'), "/../bin/domus-launch");
+	return path;
+}
+
 static inline void start_agent_with(struct node *n, enum accel accel)
 {
 	struct qemu_conf conf = { .binary = n->binary ? n->binary : QEMU,
+				  .launcher = launcher(),
 				  .run_dir = n->run_dir,
 				  .console_group = n->console_group,
 				  .accel = accel };

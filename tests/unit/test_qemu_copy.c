@@ -216,7 +216,7 @@ static int copy_to_memory(struct fixture *f, struct guest *g)
 
 	assert_int_equal(ftruncate(fd, BYTES), 0);
 	f->a.driver.ops->free(f->a.driver.drv);
-	f->a.driver = qemu_driver_new(&(struct qemu_conf){ .binary = QEMU, .run_dir = f->a.run_dir, .accel = ACCEL_TCG, .cache_writeback = true }, &f->env,
+	f->a.driver = qemu_driver_new(&(struct qemu_conf){ .binary = QEMU, .launcher = launcher(), .run_dir = f->a.run_dir, .accel = ACCEL_TCG, .cache_writeback = true }, &f->env,
 				      f->loop, &f->children, &events, &f->a, NULL);
 	set_up_guest(f, g);
 	free(g->copy);
