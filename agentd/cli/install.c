@@ -194,11 +194,27 @@ static int carry_out(struct install *in)
 	return ret ?: install_run(in);
 }
 
+/* Another installation may have taken up the ISO that this one has imported. */
+static void spare_used_volumes(struct install *in)
+{
+	for (size_t i = in->made.n; i-- > 0;) {
+		json_auto_t *volume = NULL;
+
+		if (volume_fetch(in->cli, &in->made.v[i], &volume) == 0 &&
+		    *cli_str(volume, "guest")) {
+			vec_remove(&in->made, i);
+			in->cli->n_made--;
+		}
+	}
+}
+
 /* A signal that was held back ends the program here. */
 static void clear_up(struct install *in, int exit_code)
 {
 	scratch_remove(&in->scratch);
 	fflush(in->cli->io->out);
+	if (exit_code && !in->stays)
+		spare_used_volumes(in);
 	made_end(in->cli, &in->made, in->stays ? 0 : exit_code);
 	scratch_close(&in->scratch);
 	login_free(&in->login);

@@ -102,7 +102,7 @@ any other     no               OEMDRV  its own name      no
 
 Domus also boots the kernel for *--netboot* and *--kernel-args*. The installer then talks on the serial console, and Secure Boot has to stay off until the end. Under UEFI a Windows ISO waits for a key: see *domus guest send-key*.
 
-The tests run cloud-init up to a login, and Debian's installer up to its first answers. No real installer has been run with the other kinds.
+The tests run cloud-init up to a login, and Debian's installer up to its choice of a mirror. No real installer has been run with the other kinds.
 
 # HOW AN INSTALLATION ENDS
 

@@ -188,6 +188,7 @@ int apply_guest_undefine(struct model *m, const struct command *c, struct err *r
 	if (g->state != GUEST_HELD && (g->state != GUEST_STOPPED || g->desired != DESIRED_STOPPED))
 		return err_set(ret_err, -EBUSY, "undefine %s: it is %s: stop it first", g->name,
 			       guest_state_text(g->state));
+	install_forget(m, g);
 	event_add(m, g->name, apply_signed(m, c, "undefined").text);
 	lookup_remove_guest(m, g);
 	map_remove(m->guests, c->name);

@@ -93,6 +93,12 @@ static void remove_answers(struct model *m, struct guest *g)
 	volume_delete_later(m, v, SAY("the installation of ", g->name, " is over"));
 }
 
+void install_forget(struct model *m, struct guest *g)
+{
+	if (g->install.phase == INSTALL_WAITING)
+		remove_answers(m, g);
+}
+
 static void finish(struct model *m, struct guest *g, enum install_phase phase, const char *why)
 {
 	if (phase == INSTALL_FAILED)

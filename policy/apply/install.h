@@ -14,6 +14,8 @@ void install_start_failed(struct guest *g);
 bool install_ended(struct model *m, struct guest *g, enum end_cause cause);
 /* The guest's process is gone for any reason. This may set the guest's wish to "stopped". */
 void install_process_gone(struct model *m, struct guest *g);
+/* The guest is about to be undefined, perhaps before its installer has ever run. */
+void install_forget(struct model *m, struct guest *g);
 void install_disk_renamed(struct model *m, const struct volume *v, const char *old_name);
 /* @v could not be renamed, or not be made. */
 void install_disk_failed(struct model *m, const struct volume *v);

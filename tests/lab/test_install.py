@@ -152,6 +152,18 @@ def test_own_answers_lie_where_installers_look(cluster, iso, tmp_path, text, lab
     assert read.stdout == text.encode() and f"'{label}'" in read.stderr.decode()
 
 
+def test_image_from_a_volume(cluster, tmp_path):
+    (tmp_path / "key").write_text(KEY)
+    (tmp_path / "network").write_text("version: 2\n")
+    cluster.ask("volume", "create", "base", "1M")
+    install(cluster, "--image", "base", "--ssh-key", tmp_path / "key", "--network-config", tmp_path / "network", *QUICK)
+    assert cluster.disk("new").stat().st_size == 64 << 20
+    assert all(text.encode() in cluster.disk("new-seed").read_bytes() for text in ("CIDATA", KEY, "network-config", "version: 2"))
+    cluster.ask("guest", "stop", "new", "--now")
+    cluster.ask("guest", "delete", "new", "--disks")
+    assert volumes(cluster) == ["base"]
+
+
 def test_dry_run_shows_what_windows_needs(cluster, iso):
     spec = install(cluster, "--media", iso, "--os", "win11", "--dry-run", "--sha256", hashlib.sha256(iso.read_bytes()).hexdigest())["spec"]
     assert (spec["secure_boot"], spec["tpm"], spec["disks"][0]["bus"]) == (True, True, "sata")

@@ -75,6 +75,7 @@ CHANGES = {
     "guest vnc", "guest screenshot", "guest send-key", "guest top",
     # test_machine.py tries these.
     *(f"guest {verb}" for verb in "fact disk nic media edit rename clone delete reboot reset".split()),
+    "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.
     *(f"resource {verb}" for verb in "read probe end show define start stop migrate".split())}
 

@@ -187,6 +187,19 @@ static void test_a_person_reboots_it(void **state)
 	arena_free(a);
 }
 
+static void test_answers_go_with_their_guest(void **state)
+{
+	struct arena *a = begin();
+
+	(void)state;
+	arena_done(a, "web1", OP_START, "no bridge");
+	arena_want(a, "web1", DESIRED_STOPPED);
+	arena_decide(a);
+	APPLY(a, .kind = CMD_GUEST_UNDEFINE, .name = "web1");
+	volume_ends(a, "answers", OP_VOLUME_DELETE, true);
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -197,6 +210,7 @@ int main(void)
 		cmocka_unit_test(test_failed_start_and_crash),
 		cmocka_unit_test(test_a_person_stops_it),
 		cmocka_unit_test(test_a_person_reboots_it),
+		cmocka_unit_test(test_answers_go_with_their_guest),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
