@@ -8,6 +8,7 @@
 
 #include <crypt.h>
 #include <ctype.h>
+#include <dlfcn.h>
 #include <openssl/evp.h>
 #include <regex.h>
 #include <stdlib.h>
@@ -55,23 +56,34 @@ int login_set_user(struct login *l, const char *name, struct err *ret_err)
 	return 0;
 }
 
+/* libcrypt is loaded only here, since each linked library slows each start of domus. NULL: failed. */
+static const char *hash_password(const char *word)
+{
+	void *library = dlopen("libcrypt.so.1", RTLD_NOW);
+	__typeof__(crypt_gensalt) *make_salt = library ? dlsym(library, "crypt_gensalt") : NULL;
+	__typeof__(crypt) *make_hash = library ? dlsym(library, "crypt") : NULL;
+	const char *salt = make_salt ? make_salt("$6$", ROUNDS, NULL, 0) : NULL;
+
+	return salt && make_hash ? make_hash(word, salt) : NULL;
+}
+
 int login_set_password(struct login *l, const char *file, struct err *ret_err)
 {
 	size_t len = strcspn(file, "\n");
 	_cleanup_(mem_freep) char *word = mem_strndup(file, len);
-	const char *salt, *hash = word;
+	const char *hash = word;
 
 	if (!len || file[len + strspn(file + len, "\n")])
 		return err_set(ret_err, -EINVAL,
 			       "it must have exactly one line, with the password");
 	if (saved_bad_line(file))
 		return err_set(ret_err, -EINVAL, "it is not UTF-8: save the file as UTF-8");
-	if (!matches(word, "^\\$(1|2[aby]|5|6|y)\\$[./A-Za-z0-9=$]+\\$[./A-Za-z0-9]{22,}$")) {
-		salt = crypt_gensalt("$6$", ROUNDS, NULL, 0);
-		hash = salt ? crypt(word, salt) : NULL;
-	}
+	if (!matches(word, "^\\$(1|2[aby]|5|6|y)\\$[./A-Za-z0-9=$]+\\$[./A-Za-z0-9]{22,}$"))
+		hash = hash_password(word);
 	if (!hash || *hash != '$' || STRCPY(l->hash, hash) < 0)
-		return err_set(ret_err, -EINVAL, "the password cannot be hashed: is it too long?");
+		return err_set(
+			ret_err, -EINVAL,
+			"the password cannot be hashed: it is too long, or libcrypt1 is missing");
 	return 0;
 }
 
