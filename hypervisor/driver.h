@@ -109,6 +109,20 @@ struct driver_events {
 /* Called exactly once per call that returned 0, from the loop. @err->code is 0 on success. */
 typedef void driver_done_fn(void *ctx, const struct err *err);
 
+#define STREAM_KEY_SIZE 44
+/* Begins the reason of a send that was given up because the guest dirties its memory faster than that is sent. */
+#define STREAM_TOO_BUSY "the guest writes its memory faster than it is sent"
+
+/* How a migration runs; both ends are told the same. A plain value: zero is how the first release does it. */
+struct stream_way {
+	uint64_t epoch;				/* of the target; 0: the other end may be an older agent */
+	char peer_key[STREAM_KEY_SIZE];		/* as the other node offers it; "": not encrypted */
+	uint32_t streams;			/* 0, 1: one */
+	bool brakes;				/* the guest may be slowed down */
+	/* by slot: the drives that are copied, since the target has empty volumes of its own for them */
+	struct { char pool[SPEC_NAME_MAX], volume[SPEC_NAME_MAX]; } carried[SPEC_DRIVES_MAX];
+};
+
 struct domain_args {
 	const struct guest_spec *spec;		/* copied as needed */
 	uint64_t epoch;
@@ -118,6 +132,7 @@ struct domain_args {
 	const char *const *disk_formats;	/* "raw" or "qcow2", likewise; NULL: all are raw */
 	const bool *disk_shared;		/* other guests have it open too, likewise; NULL: none is */
 	const struct hosts *listen_hosts;	/* incoming only: the node's addresses for the stream */
+	struct stream_way way;			/* incoming only */
 };
 
 typedef void driver_progress_fn(void *ctx, unsigned per_cent);
@@ -140,6 +155,7 @@ struct send_params {
 	uint32_t downtime_ms;			/* the first limit; the driver raises it in steps while the stream does not converge */
 	/* the driver cancels by itself when what is left to send has not become less for so long: a silent peer would hold it for ever */
 	int64_t deadline_us;
+	struct stream_way way;
 };
 
 /*

@@ -115,7 +115,8 @@ The target listens at one TCP port from 61000 to 61099, the same on each link of
 through. The source tries the links that work first, each for 3 seconds. An agent of version 0.1.0 from before this listened at any free port,
 and at the first link only: while such an agent runs, leave all TCP ports between the nodes open.
 
-The stream is neither encrypted nor authenticated yet: use a network of its own for it.
+Each node has an X25519 key for its life in _RUN_/migration.key, and the ledger carries the public halves. Both agents derive the key of one migration from these, and give it to their QEMU (*tls-creds-psk*).
+So no secret is sent or stored; but a host that can write into an open ring can give any order, which *domus check* warns of. Several streams and disks use the target's first address only, and disks take a second port.
 
 # THE QEMU DRIVER
 

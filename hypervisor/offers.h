@@ -3,7 +3,8 @@
  *
  *	cpu:MODEL    QEMU can offer this model here with all its features
  *	flag:NAME    the same of a flag against Spectre and its kin
- *	machine:NAME, bridge:NAME, uefi, tpm */
+ *	key:BASE64   see stream_key.h
+ *	qemu:MAJOR.MINOR, accel:kvm or tcg, machine:NAME, bridge:NAME, uefi, tpm */
 #ifndef DOMUS_HYPERVISOR_OFFERS_H
 #define DOMUS_HYPERVISOR_OFFERS_H
 

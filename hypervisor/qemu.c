@@ -265,6 +265,8 @@ static int simple(struct domain *d, enum step step, driver_done_fn *done, void *
 
 	if (r < 0)
 		return r;
+	if (step == STEP_ACTIVATE)
+		qemu_carry_close(d);
 	if (simple_steps[step].wakes)
 		qemu_wake(d, send_simple);
 	else
@@ -467,6 +469,7 @@ struct driver qemu_driver_new(const struct qemu_conf *conf, const struct env *en
 			      const struct driver_events *events, void *ctx, struct err *ret_err)
 {
 	struct qemu *q = qemu_new(conf);
+	_cleanup_(mem_freep) char *key = below(q->run_dir, "/migration.key");
 
 	q->env = *env;
 	q->loop = loop;
@@ -474,7 +477,7 @@ struct driver qemu_driver_new(const struct qemu_conf *conf, const struct env *en
 	q->events = events;
 	q->ctx = ctx;
 	if (make_dir(q->run_dir, ret_err) < 0 || make_dir(q->dir, ret_err) < 0 ||
-	    qemu_consoles_make(q, conf->console_group, ret_err) < 0) {
+	    stream_key_load(key, &q->key, ret_err) < 0 || qemu_consoles_make(q, conf->console_group, ret_err) < 0) {
 		qemu_free(q);
 		return (struct driver){ 0 };
 	}

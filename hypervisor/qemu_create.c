@@ -304,6 +304,9 @@ static void build_argv(struct domain *d, const struct domain_args *args, bool in
 	d->cpu_weight = args->spec->cpu_weight ?: 100 * (args->spec->vcpus < 100 ? args->spec->vcpus : 100);
 	qemu_argv_build(&a, &d->argv);
 	qemu_plan_start(&a, &d->change.plan);
+	d->way = args->way;
+	d->record.carries = qemu_carry_count(d);
+	qemu_carry_plan(d, args);
 	d->record.untuned = d->change.plan.n > 0;
 }
 

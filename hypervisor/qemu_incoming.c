@@ -8,17 +8,11 @@
 #include <string.h>
 #include <unistd.h>
 
-const char qemu_migrate_capabilities[] = "{\"capabilities\":["
-					 "{\"capability\":\"return-path\",\"state\":true},"
-					 "{\"capability\":\"validate-uuid\",\"state\":true},"
-					 "{\"capability\":\"late-block-activate\",\"state\":true},"
-					 "{\"capability\":\"events\",\"state\":true}]}";
-
 /* It stands in JSON and in a URI unescaped, and came from another node. */
 bool qemu_address_ok(const char *address)
 {
 	static const char allowed[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
-				      "0123456789.:[]-%";
+				      "0123456789.:[]-%+";
 
 	return address[0] && strspn(address, allowed) == strlen(address);
 }
@@ -56,33 +50,65 @@ static int listen_now(struct domain *d, struct err *ret_err)
 	int r = stream_in_open(d->q->loop, &d->listen_hosts, from, stream_begins, d, &d->listening, ret_err);
 	const char *host = r == 0 ? stream_in_host(d->listening) : "";
 
-	if (r == 0)
-		snprintf(d->address, sizeof(d->address), strchr(host, ':') ? "tcp:[%s]:%u" : "tcp:%s:%u", host,
-			 stream_in_port(d->listening));
-	return r;
+	if (r < 0)
+		return r;
+	snprintf(d->address, sizeof(d->address), strchr(host, ':') ? "tcp:[%s]:%u" : "tcp:%s:%u", host, stream_in_port(d->listening));
+	if (d->way.peer_key[0])
+		stream_in_expect_tls(d->listening);
+	return 0;
 }
 
-static void target_capable(void *ctx, const struct err *err, const struct json_t *data)
+/* For several streams and for disks QEMU has to listen itself: at ports that were free a moment ago. */
+static int let_qemu_listen(struct domain *d, struct err *ret_err)
+{
+	struct stream_in *second = NULL;
+	size_t len = strlen(d->address);
+	uint16_t port;
+
+	if (d->record.carries) {
+		if (stream_in_open(d->q->loop, &d->listen_hosts, d->info.uuid.b[0], stream_begins, d, &second, ret_err) < 0)
+			return -EADDRINUSE;
+		port = stream_in_port(second);
+		stream_in_close(second);
+		qemu_carry_export(d, stream_in_host(d->listening), port);
+		snprintf(d->address + len, sizeof(d->address) - len, "+%u", port);
+	}
+	if (d->way.streams > 1) {
+		stream_in_close(TAKE_PTR(d->listening));
+		qmp_conn_callf(d->qmp, "migrate-incoming", qemu_way_must, d, "{s:s%}", "uri", d->address, len);
+	}
+	return 0;
+}
+
+static void listens(void *ctx, const struct err *err, const struct json_t *data)
 {
 	struct domain *d = ctx;
-	struct err why = *err;
 
-	(void)data;
+	qemu_way_must(d, err, data);
 	if (d->info.state == DOMAIN_ENDING)
 		return;
-	if (err->code || listen_now(d, &why) < 0) {
-		qemu_create_fail(d, &why);
+	if (d->way_failed.code) {
+		qemu_create_fail(d, &d->way_failed);
 		return;
 	}
 	qemu_set_state(d, DOMAIN_INCOMING, "waits for the stream");
 	qemu_step_done(d, err);
 }
 
+static void target_capable(void *ctx, const struct err *err, const struct json_t *data)
+{
+	struct domain *d = ctx;
+
+	qemu_way_must(d, err, data);
+	if (!d->way_failed.code && listen_now(d, &d->way_failed) == 0)
+		let_qemu_listen(d, &d->way_failed);
+	qmp_conn_call(d->qmp, "query-status", NULL, listens, d);
+}
+
 void qemu_listen(struct domain *d)
 {
 	qemu_words_keep(d);
-	qmp_conn_call(d->qmp, "migrate-set-capabilities", qemu_migrate_capabilities, target_capable,
-		      d);
+	qemu_way_set(d, false, target_capable);
 }
 
 static void target_loaded(void *ctx, const struct err *err, const struct json_t *data)

@@ -12,11 +12,13 @@
 #include "qmp_conn.h"
 #include "steps.h"
 #include "stream.h"
+#include "stream_key.h"
 
 #include <limits.h>
 #include <sys/types.h>
 
-#define QEMU_ADDRESS_MAX 80 /* tcp:[IPv6]:port */
+#define QEMU_ADDRESS_MAX 80 /* tcp:[IPv6]:port, and with disks +port */
+#define QEMU_DOWNTIME_MAX_MS 1000 /* raised no further than this */
 
 struct qemu {
 	struct env env;
@@ -33,6 +35,7 @@ struct qemu {
 	struct map *domains; /* uuid text -> struct domain */
 	VEC(struct qemu_leaving *) leaving;
 	struct env_timer *adopt_timer;
+	struct stream_key key;
 	struct child *cpu_probe;
 	char *cpus; /* what that has found, as words of offers.h; NULL: nothing yet */
 	bool adopting; /* adopted() is owed */
@@ -54,7 +57,12 @@ struct qemu_waiter {
 struct qemu_send {
 	char address[QEMU_ADDRESS_MAX];
 	struct hosts hosts;	/* numbers; none: QEMU connects to @address by itself */
-	uint16_t port;
+	char host[QEMU_ADDRESS_MAX]; /* that of @address */
+	uint16_t port, disks_port;
+	bool ordered;		/* QEMU was told to migrate */
+	bool finishing;		/* the mirrors were told to end */
+	unsigned int braked;	/* rungs of the ladder with the brake pulled */
+	uint64_t rung_start;	/* @least_start at the last rung */
 	struct stream_out *stream; /* while no address has answered yet */
 	uint64_t max_bytes_per_s;
 	int64_t deadline_us;
@@ -68,7 +76,7 @@ struct qemu_send {
 	/* While the rest shrinks the deadline is put off. In a pass it always does; the first passes of all count that begin with less. */
 	uint64_t least, least_start;	/* bytes left: in this pass; at the beginning of the best pass so far */
 	bool pass_begins, pass_counts;
-	struct env_timer *deadline, *poll, *last_pass, *cancel;
+	struct env_timer *deadline, *poll, *last_pass, *cancel, *mirrors;
 };
 
 /* Copies of disks under way. */
@@ -137,6 +145,9 @@ struct domain {
 	struct env_timer *adopt_deadline;
 	char run_state[32];
 	struct qemu_send send;
+	struct stream_way way;	/* of the last migration that this agent began, at either end */
+	struct err way_failed;	/* the first refusal among the calls that set it up */
+	uint32_t filled_aside;	/* a bit for each slot that is carried and read-only: a second node receives it */
 	struct visit visits[VISIT_KIND_MAX]; /* under way, if @done is set */
 	struct snapshot_params snapshot; /* while that is under way */
 	unsigned snapshot_disk;          /* from which on the old one is still to be forgotten */
@@ -306,8 +317,23 @@ void qemu_words_keep(struct domain *d);
 void qemu_words_tell(struct domain *d);
 void qemu_words_drop(struct domain *d);
 
+/* qemu_way.c */
+#define QEMU_TLS "migration-key"
+void qemu_way_set(struct domain *d, bool source, qmp_done_fn *done); /* @done has to look at d->way_failed too */
+qmp_done_fn qemu_way_must; /* keeps the first error there */
+
+/* qemu_ladder.c: another pass over the memory begins. */
+void qemu_ladder_pass(struct domain *d);
+
+/* qemu_carry.c */
+unsigned qemu_carry_count(const struct domain *d);
+void qemu_carry_plan(struct domain *d, const struct domain_args *args); /* adds to d->change.plan */
+void qemu_carry_export(struct domain *d, const char *host, uint16_t port);
+void qemu_carry_close(struct domain *d);  /* before the guest runs at the target */
+void qemu_carry_begin(struct domain *d);  /* calls qemu_send_memory when the mirrors have caught up */
+void qemu_carry_finish(struct domain *d); /* QEMU waits before the last pass */
+
 /* qemu_incoming.c: the target's end, and what both ends need. */
-extern const char qemu_migrate_capabilities[]; /* the same on both ends */
 bool qemu_address_ok(const char *address);
 /* What QEMU calls a stream that it was given. */
 #define QEMU_STREAM_FD "migration"
@@ -327,6 +353,8 @@ void qemu_migration_pass(struct domain *d, const struct json_t *data);
 void qemu_send_stop(struct domain *d, const char *why);
 void qemu_last_pass(struct domain *d);    /* the source's vCPUs have stopped */
 void qemu_send_resumed(struct domain *d); /* adopted while sending */
+void qemu_send_memory(struct domain *d);
+void qemu_send_disks_progress(struct domain *d, uint64_t done, uint64_t all);
 void qemu_send_forget(struct domain *d);
 
 #endif

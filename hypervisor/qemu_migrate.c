@@ -12,9 +12,7 @@
 #include <unistd.h>
 
 #define PROGRESS_US      (100 * US_PER_MS)
-#define DOWNTIME_MAX_MS  1000 /* raised no further than this */
 #define RESUMED_US	 (300 * US_PER_S)
-#define PASSES_PER_RAISE 3    /* passes over memory without an end before the limit is doubled */
 /* The vCPUs stand in the last pass; with 1 s of downtime allowed, this long means a silent peer. */
 #define LAST_PASS_MAX_US (3 * US_PER_S)
 /* QEMU writes the last pass with its main lock held: a silent peer then makes it deaf, but for the
@@ -34,6 +32,7 @@ void qemu_send_forget(struct domain *d)
 	env_cancel(env, &d->send.poll);
 	env_cancel(env, &d->send.last_pass);
 	env_cancel(env, &d->send.cancel);
+	env_cancel(env, &d->send.mirrors);
 	qemu_flush_end(d);
 	stream_out_close(TAKE_PTR(d->send.stream));
 }
@@ -112,6 +111,7 @@ static void yank(void *ctx)
 
 	if (d->info.state != DOMAIN_SENDING || d->send.ending)
 		return;
+	stream_cut(d->info.pid, d->pidfd);
 	if (d->qmp)
 		qmp_conn_call_oob(d->qmp, "yank", "{\"instances\":[{\"type\":\"migration\"}]}",
 				  qmp_ignore, NULL);
@@ -137,7 +137,8 @@ static void give_up(struct domain *d, const char *why, qmp_done_fn *answered, vo
 	if (!d->send.why[0])
 		snprintf(d->send.why, sizeof(d->send.why), "%s", why);
 	qmp_conn_call(d->qmp, "migrate_cancel", NULL, answered, ctx);
-	if (d->send.stream) {
+	if (!d->send.ordered) {
+		stream_cut(d->info.pid, d->pidfd);
 		end_unsent(d, why);
 		return;
 	}
@@ -152,7 +153,9 @@ void qemu_send_stop(struct domain *d, const char *why)
 
 static void deadline_over(void *ctx)
 {
-	qemu_send_stop(ctx, "what is left to send does not get less");
+	struct domain *d = ctx;
+
+	qemu_send_stop(d, d->way.epoch && d->send.passes > 2 ? STREAM_TOO_BUSY : "what is left to send does not get less");
 }
 
 static void last_pass_over(void *ctx)
@@ -166,26 +169,13 @@ void qemu_last_pass(struct domain *d)
 		env_timer(&d->q->env, &d->send.last_pass, LAST_PASS_MAX_US, last_pass_over, d);
 }
 
-/* The guest writes faster than we send: let it stand longer in the last pass. */
-static void raise_downtime(struct domain *d)
-{
-	char args[64];
-
-	d->send.downtime_ms = d->send.downtime_ms * 2 > DOWNTIME_MAX_MS ? DOWNTIME_MAX_MS
-									: d->send.downtime_ms * 2;
-	snprintf(args, sizeof(args), "{\"downtime-limit\":%u}", d->send.downtime_ms);
-	qmp_conn_call(d->qmp, "migrate-set-parameters", args, qmp_ignore, NULL);
-}
-
 void qemu_migration_pass(struct domain *d, const struct json_t *data)
 {
 	(void)data;
 	if (d->info.state != DOMAIN_SENDING || d->send.ending)
 		return;
-	d->send.passes++;
 	d->send.pass_begins = true;
-	if (d->send.passes % PASSES_PER_RAISE == 0 && d->send.downtime_ms < DOWNTIME_MAX_MS)
-		raise_downtime(d);
+	qemu_ladder_pass(d);
 }
 
 static void is_sent(struct domain *d)
@@ -216,6 +206,10 @@ static void failed(struct domain *d, enum domain_state state, const char *troubl
 	struct err why;
 
 	err_set(&why, 0, "%s%s%s", d->send.why, trouble[0] ? ": " : "", trouble);
+	if (d->record.carries) {
+		stream_cut(d->info.pid, d->pidfd);
+		qemu_copies_end(d, qmp_ignore);
+	}
 	qemu_set_state(d, state, why.text);
 	qemu_event(d, DOMAIN_EV_FAILED, why.text);
 }
@@ -307,6 +301,10 @@ static const struct {
 
 static void source_event(struct domain *d, const char *status)
 {
+	if (!d->send.ordered)
+		return;
+	if (!strcmp(status, "pre-switchover") && !d->send.ending)
+		qemu_carry_finish(d);
 	for (size_t i = 0; i < ARRAY_SIZE(send_ends); i++) {
 		if (strcmp(send_ends[i].status, status) != 0 || d->send.ending)
 			continue;
@@ -344,6 +342,7 @@ static void order_migrate(struct domain *d, const char *uri)
 	char args[QEMU_ADDRESS_MAX + 32];
 
 	snprintf(args, sizeof(args), "{\"uri\":\"%s\"}", uri);
+	d->send.ordered = true;
 	qmp_conn_call(d->qmp, "migrate", args, send_accepted, d);
 }
 
@@ -360,6 +359,27 @@ static void stream_stands(void *ctx, int fd, const struct err *err)
 	}
 	qmp_conn_call_fd(d->qmp, "getfd", QEMU_STREAM_ARGS, fd, qmp_ignore, NULL);
 	order_migrate(d, QEMU_STREAM_URI);
+}
+
+void qemu_send_memory(struct domain *d)
+{
+	d->send.least_start = UINT64_MAX;
+	d->send.pass_begins = true;
+	if (d->send.hosts.n && d->way.streams <= 1)
+		d->send.stream = stream_out_open(d->q->loop, &d->send.hosts, d->send.port, stream_stands, d);
+	else
+		order_migrate(d, d->send.address);
+}
+
+void qemu_send_disks_progress(struct domain *d, uint64_t done, uint64_t all)
+{
+	if (all <= done)
+		return;
+	d->info.sent_bytes = done;
+	d->info.total_bytes = all;
+	d->info.remaining_bytes = all - done;
+	follow_rest(d);
+	qemu_event(d, DOMAIN_EV_PROGRESS, "copying its disks");
 }
 
 /*
@@ -383,10 +403,7 @@ static void parameters_set(void *ctx, const struct err *err, const struct json_t
 	d->send.paused_before = d->info.state == DOMAIN_PAUSED;
 	qemu_set_state(d, DOMAIN_SENDING, "is being sent");
 	env_timer(&d->q->env, &d->send.deadline, d->send.deadline_us, deadline_over, d);
-	if (d->send.hosts.n)
-		d->send.stream = stream_out_open(d->q->loop, &d->send.hosts, d->send.port, stream_stands, d);
-	else
-		order_migrate(d, d->send.address);
+	(d->record.carries ? qemu_carry_begin : qemu_send_memory)(d);
 	qemu_step_done(d, err);
 }
 
@@ -409,11 +426,11 @@ static void source_capable(void *ctx, const struct err *err, const struct json_t
 {
 	struct domain *d = ctx;
 
-	(void)data;
+	qemu_way_must(d, err, data);
 	if (d->info.state == DOMAIN_ENDING)
 		return;
-	if (err->code)
-		qemu_step_done(d, err);
+	if (d->way_failed.code || qemu_save_record(d, &d->way_failed) < 0)
+		qemu_step_done(d, &d->way_failed);
 	else
 		qemu_flush(d, flushed);
 }
@@ -424,8 +441,14 @@ static void take_hosts(struct qemu_send *send, const struct hosts *known)
 	const char *host = send->address + strlen("tcp:"), *colon = strrchr(send->address, ':');
 	bool v6 = *host == '[';
 	_cleanup_(mem_freep) char *given = mem_strndup(host + v6, (size_t)(colon - host) - 2 * v6);
+	char *plus = strchr(colon, '+');
 	bool is_known = false;
 
+	if (plus) {
+		send->disks_port = (uint16_t)strtoul(plus + 1, NULL, 10);
+		*plus = '\0';
+	}
+	STRCPY(send->host, given);
 	send->port = (uint16_t)strtoul(colon + 1, NULL, 10);
 	for (size_t i = 0; known && i < known->n; i++)
 		is_known = is_known || strcmp(known->v[i], given) == 0;
@@ -471,8 +494,9 @@ int qemu_send(void *drv, struct domain *d, const struct send_params *params, dri
 		return r;
 	qemu_send_forget(d);
 	d->send = send;
-	qmp_conn_call(d->qmp, "migrate-set-capabilities", qemu_migrate_capabilities, source_capable,
-		      d);
+	d->way = params->way;
+	d->record.carries = qemu_carry_count(d);
+	qemu_way_set(d, true, source_capable);
 	return 0;
 }
 
@@ -500,7 +524,8 @@ int qemu_cancel_send(void *drv, struct domain *d, driver_done_fn *done, void *ct
  */
 void qemu_send_resumed(struct domain *d)
 {
-	d->send.downtime_ms = DOWNTIME_MAX_MS / 2;
+	d->send.downtime_ms = QEMU_DOWNTIME_MAX_MS / 2;
+	d->send.ordered = true;
 	d->send.deadline_us = RESUMED_US;
 	d->send.least_start = UINT64_MAX;
 	d->send.pass_begins = true;

@@ -11,7 +11,7 @@
 #include <sys/ioctl.h>
 #include <unistd.h>
 
-enum { MODELS = 1, FLAGS, MACHINES };
+enum { MODELS = 1, FLAGS, VERSION, MACHINES };
 
 static void put_answer(const struct qmp_msg *msg, struct buf *out)
 {
@@ -21,6 +21,10 @@ static void put_answer(const struct qmp_msg *msg, struct buf *out)
 	for (const char *const *flag = offers_flags; msg->id == FLAGS && *flag; flag++)
 		if (json_is_true(json_object_get(flags, *flag)))
 			buf_printf(out, "flag:%s ", *flag);
+	if (msg->id == VERSION)
+		buf_printf(out, "qemu:%u.%u ",
+			   (unsigned)qmp_u64(qmp_object(msg->data, "qemu"), "major"),
+			   (unsigned)qmp_u64(qmp_object(msg->data, "qemu"), "minor"));
 	json_array_foreach(msg->data, i, item) {
 		const char *name = qmp_str(item, "name");
 
@@ -80,6 +84,7 @@ static void probe(struct qemu *q)
 	qmp_command(&input, MODELS, "query-cpu-definitions", NULL, false);
 	qmp_command(&input, FLAGS, "query-cpu-model-expansion",
 		    "{\"type\":\"static\",\"model\":{\"name\":\"max\"}}", false);
+	qmp_command(&input, VERSION, "query-version", NULL, false);
 	qmp_command(&input, MACHINES, "query-machines", NULL, false);
 	qmp_command(&input, MACHINES + 2, "quit", NULL, false);
 	spec.input = buf_cstr(&input);
@@ -121,7 +126,7 @@ bool qemu_offers(void *drv, struct buf *out)
 		buf_str(out, "uefi ");
 	if (access(QEMU_SWTPM, X_OK) == 0)
 		buf_str(out, "tpm ");
-	buf_str(out, q->cpus);
+	buf_printf(out, "key:%s accel:%s %s", q->key.shown, accel_text(q->accel), q->cpus);
 	put_bridges(out);
 	return true;
 }

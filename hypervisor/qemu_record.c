@@ -53,6 +53,7 @@ int qemu_record_write(const char *dir, const struct qemu_record *r, struct err *
 		   (unsigned long long)r->epoch, r->incoming ? "true" : "false",
 		   r->kvm ? "true" : "false", r->name, (unsigned long long)r->note, r->pid);
 	put_peers(&r->peers, &b);
+	buf_str(&b, r->carries ? ",\"carries\":true" : "");
 	buf_str(&b, r->confined ? ",\"confined\":true" : "");
 	buf_str(&b, r->pluggable ? ",\"pluggable\":true" : "");
 	buf_str(&b, r->shaped ? ",\"shaped\":true" : "");
@@ -128,6 +129,7 @@ static int read_root(json_t *root, struct qemu_record *r)
 	if (read_bool(root, "incoming", &r->incoming) < 0 || read_bool(root, "ran", &r->ran) < 0 ||
 	    read_bool(root, "vnc", &r->vnc) < 0 || read_bool(root, "kvm", &r->kvm) < 0)
 		return -EINVAL;
+	read_bool(root, "carries", &r->carries);
 	read_bool(root, "confined", &r->confined);
 	read_bool(root, "pluggable", &r->pluggable);
 	read_bool(root, "shaped", &r->shaped);

@@ -20,6 +20,7 @@ struct qemu_record {
 	bool ran;       /* its vCPUs ran at least once here */
 	bool vnc, kvm;
 	bool confined;          /* see launch.h; else it is root */
+	bool carries;           /* disks have come or gone with its last migration */
 	bool untuned;           /* limits and VLANs are not set yet: it must not run */
 	bool shaped;            /* a card has had a rate */
 	bool pluggable;         /* the guest can eject devices */

@@ -2,7 +2,7 @@
 ROOMS += hypervisor
 hypervisor.dir := hypervisor
 hypervisor.may := base
-hypervisor.pkg := jansson
+hypervisor.pkg := jansson libcrypto
 hypervisor.adapters := qmp_conn.c qemu.c qemu_create.c qemu_disk.c qemu_copy.c qemu_watch.c \
 	qemu_adopt.c qemu_incoming.c qemu_migrate.c qemu_taps.c qemu_room.c qemu_console.c qemu_port.c qemu_left.c \
 	stream_in.c stream_out.c qemu_flush.c qemu_wake.c qemu_words.c
@@ -14,7 +14,7 @@ hypervisor.adapters += qemu_change.c qemu_wire.c qemu_state.c qemu_offers.c
 hypervisor.units += machines
 MANUALS += hypervisor/guest.5.scd
 
-hypervisor.adapters += qemu_home.c qemu_lend.c
+hypervisor.adapters += qemu_home.c qemu_lend.c qemu_way.c qemu_ladder.c qemu_carry.c stream_cut.c
 PROGRAMS += domus-launch
 domus-launch.main := hypervisor/launch/main.c
 domus-launch.may := base hypervisor

@@ -33,6 +33,7 @@ struct stream_in;
  */
 int stream_in_open(struct loop *loop, const struct hosts *hosts, unsigned int from,
 		   stream_in_fn *fn, void *ctx, struct stream_in **ret, struct err *ret_err);
+void stream_in_expect_tls(struct stream_in *s);        /* instead of a plain stream */
 const char *stream_in_host(const struct stream_in *s); /* the first at which it listens */
 uint16_t stream_in_port(const struct stream_in *s);
 void stream_in_close(struct stream_in *s); /* accepts NULL */
@@ -51,5 +52,8 @@ struct stream_out;
 struct stream_out *stream_out_open(struct loop *loop, const struct hosts *hosts, uint16_t port,
 				   stream_out_fn *fn, void *ctx);
 void stream_out_close(struct stream_out *s); /* no callback any more; accepts NULL */
+
+/* Shuts down the connections, also half-made ones, that a process has to the ports of targets. */
+void stream_cut(int pid, int pidfd);
 
 #endif

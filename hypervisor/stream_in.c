@@ -15,6 +15,7 @@
 #define CALLERS_MAX 8 /* that have connected and said nothing yet */
 #define BACKLOG     64
 #define MAGIC       "QEVM" /* with which each stream of QEMU begins */
+#define TLS_MAGIC   "\x16\x03"
 #define MAGIC_LEN   4
 
 struct ear {
@@ -29,6 +30,7 @@ struct stream_in {
 	void *ctx;
 	char host[HOST_TEXT_MAX];
 	uint16_t port;
+	bool tls;
 	struct ear ears[HOSTS_MAX], callers[CALLERS_MAX];
 	size_t n_ears, n_callers;
 };
@@ -70,6 +72,7 @@ static void hand_over(struct stream_in *s, size_t i)
 static void caller_ready(void *ctx, int fd, uint32_t revents)
 {
 	struct stream_in *s = ctx;
+	const char *magic = s->tls ? TLS_MAGIC : MAGIC;
 	char begin[MAGIC_LEN];
 	ssize_t n = recv(fd, begin, sizeof(begin), MSG_PEEK | MSG_DONTWAIT);
 	size_t i = 0;
@@ -77,7 +80,7 @@ static void caller_ready(void *ctx, int fd, uint32_t revents)
 	(void)revents;
 	while (s->callers[i].fd != fd)
 		i++;
-	if (n == MAGIC_LEN && memcmp(begin, MAGIC, MAGIC_LEN) == 0)
+	if (n == MAGIC_LEN && memcmp(begin, magic, strlen(magic)) == 0)
 		hand_over(s, i);
 	else if (n >= 0 || (errno != EAGAIN && errno != EINTR))
 		drop_caller(s, i);
@@ -159,6 +162,11 @@ int stream_in_open(struct loop *loop, const struct hosts *hosts, unsigned int fr
 	}
 	*ret = s;
 	return 0;
+}
+
+void stream_in_expect_tls(struct stream_in *s)
+{
+	s->tls = true;
 }
 
 const char *stream_in_host(const struct stream_in *s)

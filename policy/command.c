@@ -70,6 +70,11 @@ static const struct field command_rows[] = {
 	ROW(34, U32, command, sum, .since = 5),
 	ROW(35, BOOL, command, devices, .since = 6),
 	ROW(36, BOOL, command, freezes, .since = 6),
+	ROW(37, BOOL, command, with_disks, .since = 6),
+	ROW(38, BOOL, command, plain, .since = 6),
+	ROW(39, BOOL, command, too_busy, .since = 6),
+	ROW(40, U32, command, mib_per_s, .since = 6),
+	ROW(41, U32, command, streams, .since = 6),
 	ROW(45, BOOL, command, medium, .since = 6),
 };
 const struct record_type command_record = RECORD(command, command_rows);

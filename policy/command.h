@@ -74,6 +74,8 @@ struct command {
 	facts facts, unset;
 	offers offers;
 	bool devices;			/* CMD_GUEST_CHANGE; since level 6 */
+	bool with_disks, plain, too_busy;	/* of migrations; since level 6, as the next two */
+	uint32_t mib_per_s, streams;
 	bool freezes;			/* CMD_VOLUME_CLONE; since level 6 */
 	char *policy;			/* CMD_POLICY_SET: owned */
 };

@@ -18,8 +18,9 @@ COMMAND(GUEST_DEFINE, guest_define, "guest-define", 0, "name guest sum ok")
 COMMAND(GUEST_UNDEFINE, guest_undefine, "guest-undefine", 0, "name ok")
 /* node: a wish for the next start, 0: any; ok: even where a rule speaks against it */
 COMMAND(GUEST_WANT, guest_want, "guest-want", 0, "name desired stop_now node ok")
-COMMAND(GUEST_MIGRATE, guest_migrate, "guest-migrate", 0, "name node ok")
-COMMAND(NODE_DRAIN, node_drain, "node-drain", 0, "node")
+COMMAND(GUEST_MIGRATE, guest_migrate, "guest-migrate", 0,
+	"name node ok with_disks plain mib_per_s streams")
+COMMAND(NODE_DRAIN, node_drain, "node-drain", 0, "node with_disks")
 COMMAND(NODE_ACTIVATE, node_activate, "node-activate", 0, "node")
 COMMAND(NODE_FENCE, node_fence, "node-fence", 0, "node")
 /* incarnation: exactly the life that is lost; text: the person who confirms it */
@@ -62,7 +63,7 @@ COMMAND(OPERATION_DROP, operation_drop, "operation-drop", 0, "operation")
  * to be killed; foreign: something that is not the volume's own lies in its place (since level 5)
  */
 COMMAND(REPORT_DONE, report_done, "report-done", 0,
-	"name operation ok text detail size downtime_ms total_ms stop_now foreign")
+	"name operation ok text detail size downtime_ms total_ms stop_now foreign too_busy")
 /* operation: OP_PREPARE_IN's id, which is the move's epoch */
 COMMAND(REPORT_LOADED, report_loaded, "report-loaded", 0, "name operation epoch")
 /* the target's half of a migration is gone */
@@ -186,5 +187,9 @@ COMMAND(GUEST_REBOOT, guest_reboot, "guest-reboot", 6, "name stop_now")
 COMMAND(GUEST_RESET, guest_reset, "guest-reset", 6, "name ok")
 /* executors */
 COMMAND(REPORT_OFFERS, report_offers, "report-offers", 6, "node offers")
+/* executors; the volume's name is free at the target of the migration with that epoch, which is to make a file of it */
+COMMAND(SPARE_CLAIM, spare_claim, "spare-claim", 6, "pool name epoch")
+/* executors; the spare file of that epoch is removed */
+COMMAND(SPARE_GONE, spare_gone, "spare-gone", 6, "pool name epoch")
 /* people; the stopped guest is being installed from its next start on; from: the ISO with its answers, or "" */
 COMMAND(GUEST_INSTALL, guest_install, "guest-install", 6, "name from")

@@ -143,7 +143,8 @@ static void set_copy(struct lookup *l, const struct volume *v, struct volume *re
 
 void lookup_update_volume(struct model *m, struct volume *v)
 {
-	bool busy = volume_is_busy(v) || v->state == VOLUME_CREATING || v->state == VOLUME_DELETING;
+	bool busy = volume_is_busy(v) || v->state == VOLUME_CREATING ||
+		    v->state == VOLUME_DELETING || v->spare.node;
 
 	set_busy(m->lookup, v, busy ? v : NULL);
 }

@@ -99,6 +99,14 @@ struct move {
 	char failed[MODEL_TEXT_MAX];	/* while CANCELLING: what failed, and why; while SENDING: the target's objection */
 };
 
+/* How the migration runs that is wanted or under way; zero otherwise. Since level 6. */
+struct manner {
+	bool with_disks, plain;
+	uint32_t mib_per_s, streams;	/* 0: as usual */
+	bool brakes;			/* the second try, for a guest that was too busy */
+	bool new_way;			/* it began at level 6: encrypted, unless @plain */
+};
+
 /* The last migration that came to its end. index 0: there was none. */
 struct last_move {
 	uint32_t from, to;
@@ -228,6 +236,7 @@ struct guest {
 	/* phase not NONE exactly while MIGRATING (or LOST out of it) */
 	struct move move;
 	struct last_move last_move;
+	struct manner manner;
 	struct installation install;
 	uint64_t operation;		/* the one under way for it, 0: none */
 	uint32_t wanted_node;		/* asked for by `migrate` or `start --on`; 0: any */
@@ -344,6 +353,7 @@ struct node {
 	uint64_t last_term;		/* the last term whose OPEN listed that life */
 	enum node_state state;
 	bool drain;			/* wanted: maintenance. Outlives being away or lost */
+	bool drains_disks;		/* of @drain: disks in its own folders go along; since level 6 */
 	bool ruled;			/* the same by a rule: see ha_ruled.c */
 	enum shutdown shutdown;		/* of its present life */
 	int64_t doubt_us;		/* ledger time since when the rules say something else than @ruled; 0: they do not */
@@ -430,6 +440,14 @@ struct volume {
 	VEC(struct snapshot) snapshots;	/* the newest last */
 	uint32_t site;			/* in which of its pool's sites it lies (sites.h); 0: not known; since level 5 */
 	uint64_t plugged;		/* index at which a running guest got it last: the least epoch of its tickets; since level 6 */
+	/*
+	 * A file of its name that is ours, and is not the volume (policy/carry.h): what the migration of that epoch fills, or
+	 * what is left to be removed by that node. Since level 6
+	 */
+	struct {
+		uint32_t site, node;
+		uint64_t epoch;
+	} spare;
 	uint32_t per_cent;		/* of what is being done to it */
 	struct volume_task *task;	/* owned; NULL: nothing beyond what @state says */
 };

@@ -59,3 +59,10 @@ const char *offer_lacking(const struct node *n, const offers *wants)
 			return wants->v[i].word;
 	return NULL;
 }
+
+const char *offer_value(const offers *list, const char *prefix)
+{
+	size_t i = position(list, prefix), len = strlen(prefix);
+
+	return i < list->n && !strncmp(list->v[i].word, prefix, len) ? list->v[i].word + len : "";
+}

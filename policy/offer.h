@@ -10,6 +10,8 @@
 void offer_add(offers *list, const char *words);
 bool offer_has(const offers *list, const char *word);
 bool offer_equal(const offers *a, const offers *b);
+/* What follows @prefix in the first word that has it; "": there is none. */
+const char *offer_value(const offers *list, const char *prefix);
 /* The first of @wants that @n lacks, or NULL. */
 const char *offer_lacking(const struct node *n, const offers *wants);
 

@@ -43,7 +43,8 @@ bool sites_reach(const struct model *m, const struct volume *v, uint32_t node)
 	const struct pool *p = model_pool(m, v->pool);
 	const struct pool_sight *s = p ? sites_sight(p, node) : NULL;
 
-	return !s || (s->site && (s->site == v->site || !sites_count(m, p, v->site)));
+	return !s || (s->site && s->site != v->spare.site &&
+		      (s->site == v->site || !sites_count(m, p, v->site)));
 }
 
 const struct volume *sites_out_of_reach(const struct model *m, const struct guest *g, uint32_t node)

@@ -275,6 +275,11 @@ static int run_stay(struct cli *cli)
 	return cli_order(cli, METHOD_GUEST_STAY, json_pack("{s:s}", "name", cli->args[0]), "the migration is cancelled");
 }
 
+static int run_migrate(struct cli *cli)
+{
+	return cli_flag(cli, OPT_CANCEL) ? run_stay(cli) : guest_migrate(cli);
+}
+
 static int run_manage(struct cli *cli)
 {
 	char done[192];
@@ -323,7 +328,8 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "reset", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "press its reset button", run_reset, 0 },
 	{ "pause", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it stand still where it is", run_pause, 0 },
 	{ "resume", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it go on", run_resume, 0 },
-	{ "migrate", "GUEST [NODE]", 1, 2, OPT(NO_WAIT) | OPT(FORCE), "move it while it runs", guest_migrate,
+	{ "migrate", "GUEST [NODE]", 1, 2, OPT(NO_WAIT) | OPT(FORCE) | OPT(WITH_DISKS) | OPT(PLAIN) | OPT(BANDWIDTH) | OPT(STREAMS) | OPT(CANCEL),
+	  "move it while it runs", run_migrate,
 	  0 },
 	{ "install", "NAME [KEY=VALUE...]", 1, -1, INSTALL_OPTIONS, "a new guest from an ISO, a cloud image or the network", guest_install, 0 },
 	{ "stay", "GUEST", 1, 1, 0, "cancel its migration", run_stay, 0 },

@@ -202,7 +202,7 @@ const struct cli_verb cli_node_verbs[] = {
 	{ "list", "", 0, 0, OPT(CURRENT), "all nodes", run_list, 0 },
 	{ "show", "NODE", 1, 1, OPT(CURRENT), "one node", run_show, 0 },
 	{ "set", "NODE NAME=VALUE...", 2, -1, 0, "facts that rules know it by; NAME= takes one away", run_set, 0 },
-	{ "drain", "NODE", 1, 1, OPT(NO_WAIT), "move its guests away and take no new ones",
+	{ "drain", "NODE", 1, 1, OPT(NO_WAIT) | OPT(WITH_DISKS), "move its guests away and take no new ones",
 	  node_drain, 0 },
 	{ "shutdown", "[NODE]", 0, 1, OPT(STOP) | OPT(NO_WAIT),
 	  "empty a node (default: this one) before it is switched off", node_shutdown, 0 },

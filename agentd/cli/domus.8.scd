@@ -217,7 +217,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	One that is lost otherwise is fenced at once; but when the cluster had no majority for a while, a node that is still missing
 	is given that time once more, a minute at most.
 
-*node drain* _NODE_ [*--no-wait*]
+*node drain* _NODE_ [*--with-disks*] [*--no-wait*]
 	Moves its guests away while they run, and takes no new ones. Returns when the node is empty, or
 	says which guests stay and why. That a node is drained outlives its restart.
 
@@ -327,14 +327,14 @@ status is that of the first failure. With *--json* the result is a list of {name
 *guest pause* _GUEST_... [*--force*], *guest resume* _GUEST_... [*--no-wait*] [*--force*]
 	Lets it stand still where it is, and go on.
 
-*guest migrate* _GUEST_ [_NODE_] [*--no-wait*] [*--force*]
+*guest migrate* _GUEST_ [_NODE_] [*--with-disks*] [*--bandwidth* _SIZE_] [*--streams* _N_] [*--plain*] [*--cancel*] [*--no-wait*] [*--force*]
 	Moves it to another node while it runs; the cluster chooses which if none is given. A migration
 	that fails leaves it running where it was. How long the last one took, and how long the guest stood
 	still for it, *guest show* tells too (*last_move* in JSON). Guests that a rule keeps *together* with it
-	go along, and the command waits for all of them.
+	go along, and the command waits for all of them. See *MIGRATION*.
 
 *guest stay* _GUEST_
-	Cancels its migration, unless the target has the guest already.
+	As *migrate --cancel*: cancels its migration, unless the target has the guest already.
 
 *guest manage* _GUEST_ *domus*|*pacemaker*|*nobody*
 	Says which side decides about the guest; a running guest runs on. Domus restarts, recovers, drains and balances only its own guests, the
@@ -348,6 +348,18 @@ status is that of the first failure. With *--json* the result is a list of {name
 
 *guest create* _FILE_ [*--on* _NODE_] [*--force*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
 	The same as *define* and *start*; as *stop*; as *stop --now*.
+
+# MIGRATION
+
+Memory and disks travel encrypted, with a key for this one migration. *--plain* switches that off, and so does the fact *migration_plain=true* on both nodes. A cluster that still has an agent of an earlier version sends in the clear.
+
+A node receives at its addresses on the ring. *node set n2 migration_address=10.0.5.2* gives it a network of its own. *--bandwidth* limits this migration, memory and disks each; *domus-rules*(5) has a limit for all. *--streams* uses several connections, for networks that are faster than one processor encrypts.
+
+A node that lacks memory, the processor model, a device or a volume is refused with that reason. A node that you name is also refused if it has an older QEMU, another accelerator, or less than the guest's own *cpu*; *--force* tries it all the same. A missing bridge or address fails the migration before anything is sent.
+
+If the guest writes its memory faster than that is sent, the downtime is doubled every three passes, up to 1 s. Then the migration begins anew with four streams, then the guest is slowed down, and then Domus gives up and says how much was left.
+
+*--with-disks* takes volumes along that lie in a node's own folder, into the target's folder of the same pool; *node drain --with-disks* does so for all guests. The old files are removed afterwards, and a thin copy becomes a whole one. Volumes with snapshots or thin copies, and ISOs that other guests have too, cannot go along. If the source's agent dies in the last pass of such a migration, the guest stands still until the agent is back.
 
 # CHANGING A GUEST
 

@@ -11,6 +11,7 @@
 #include <string.h>
 
 #define TIMEOUT_S 1800
+#define DISKS_TIMEOUT_S (24 * 3600)
 
 /* What is known of a migration from one look to the next. */
 struct trip {
@@ -134,6 +135,29 @@ static int depart(struct cli *cli, struct trip *t)
 	return ret;
 }
 
+/* Only what is given: an older agent knows none of it. A plain number is in MiB. */
+static int add_manner(struct cli *cli, json_t *params)
+{
+	const char *rate = cli->options[OPT_BANDWIDTH], *streams = cli->options[OPT_STREAMS];
+	uint64_t n = 0;
+
+	if (rate && text_parse_bytes(rate, &n) == 0 && rate[strspn(rate, "0123456789")])
+		n >>= 20;
+	if (rate && (!n || n > 1000000))
+		return cli_error(cli, EXIT_USAGE, "guest migrate: --bandwidth %s: bytes in a second are wanted, 1M or more", rate);
+	if (rate)
+		json_object_set_new(params, "mib_per_s", json_integer((json_int_t)n));
+	if (streams && (text_parse_bytes(streams, &n) < 0 || n < 1 || n > 16))
+		return cli_error(cli, EXIT_USAGE, "guest migrate: --streams %s: a number from 1 to 16 is wanted", streams);
+	if (streams)
+		json_object_set_new(params, "streams", json_integer((json_int_t)n));
+	if (cli_flag(cli, OPT_WITH_DISKS))
+		json_object_set_new(params, "with_disks", json_true());
+	if (cli_flag(cli, OPT_PLAIN))
+		json_object_set_new(params, "plain", json_true());
+	return 0;
+}
+
 int guest_migrate(struct cli *cli)
 {
 	struct trip trip = { 0 };
@@ -141,14 +165,14 @@ int guest_migrate(struct cli *cli)
 			    .method = METHOD_GUEST_SHOW,
 			    .key = "name",
 			    .name = cli->args[0],
-			    .timeout_s = TIMEOUT_S,
+			    .timeout_s = cli_flag(cli, OPT_WITH_DISKS) ? DISKS_TIMEOUT_S : TIMEOUT_S,
 			    .wait_ms = cli->io->out_tty ? 200 : 1000,
 			    .look = look,
 			    .failed_code = 1,
 			    .ctx = &trip };
 	json_t *params = json_pack("{s:s}", "name", cli->args[0]);
 	struct reply r = { 0 };
-	int ret = depart(cli, &trip);
+	int ret = add_manner(cli, params) ?: depart(cli, &trip);
 
 	if (ret) {
 		json_decref(params);

@@ -119,7 +119,7 @@ static int empty(struct cli *cli, const char *node, enum method method, json_t *
 	struct emptying emptying = { .node = node };
 	struct follow f = { .cli = cli,
 			    .method = METHOD_GUEST_LIST,
-			    .timeout_s = TIMEOUT_S,
+			    .timeout_s = cli_flag(cli, OPT_WITH_DISKS) ? 100 * TIMEOUT_S : TIMEOUT_S,
 			    .wait_ms = 1000,
 			    .look = look,
 			    .failed_code = EXIT_REFUSED,
@@ -146,7 +146,8 @@ int node_drain(struct cli *cli)
 	char done[160];
 
 	snprintf(done, sizeof(done), "is empty; it takes guests again after: domus node activate %s", node);
-	return empty(cli, node, METHOD_NODE_DRAIN, json_pack("{s:s}", "node", node), "is being drained", done);
+	return empty(cli, node, METHOD_NODE_DRAIN, json_pack("{s:s, s:o*}", "node", node, "with_disks", cli_flag(cli, OPT_WITH_DISKS) ? json_true() : NULL),
+		     "is being drained", done);
 }
 
 /* The node that is asked. */

@@ -96,15 +96,6 @@ void api_guest_resume(void *ctx, struct call *call)
 		order_want(ctx, call, DESIRED_RUNNING);
 }
 
-void api_guest_migrate(void *ctx, struct call *call)
-{
-	struct command c = api_command(ctx, call, CMD_GUEST_MIGRATE);
-
-	c.ok = call->params.force;
-	if (api_guest(ctx, call) && wanted_node(ctx, call, &c.node))
-		api_order(ctx, call, &c);
-}
-
 void api_guest_reboot(void *ctx, struct call *call)
 {
 	struct command c = api_command(ctx, call, CMD_GUEST_REBOOT);

@@ -44,6 +44,7 @@ static void move_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_object(j);
 	jsonw_kv_i64(j, "began_us", mv->began_us);
 	jsonw_kv_u64(j, "downtime_ms", mv->downtime_ms);
+	jsonw_kv_bool(j, "encrypted", g->manner.new_way && !g->manner.plain);
 	api_node_json(j, "from", m, g->owner.node);
 	jsonw_kv_bool(j, "loaded", mv->loaded);
 	jsonw_kv_str(j, "phase", move_phase_text(mv->phase));

@@ -121,6 +121,7 @@ static bool order_node(struct api *api, struct call *call, enum command_kind kin
 	c = api_command(api, call, kind);
 	c.node = n->id;
 	c.ok = call->params.stop;
+	c.with_disks = call->params.with_disks;
 	return api_order(api, call, &c);
 }
 

@@ -32,6 +32,7 @@ struct params {
 	char format[8], wipe[16], sha256[65];
 	uint64_t size, after, index, max, timeout_ms, at, as_of;
 	bool force, later, now, stop, power_on, state, dry_run, arbiter, sparse, shared, thin, brief;
+	bool with_disks, plain;
 	struct json_t *spec, *text, *data, *facts, *params;	/* borrowed from the request */
 };
 

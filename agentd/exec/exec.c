@@ -210,6 +210,7 @@ void job_report(struct job *j, const char *detail)
 	STRCPY(c.text, j->failure);
 	STRCPY(c.detail, detail);
 	c.size = c.ok ? j->size : 0;
+	c.too_busy = j->op.kind == OP_SEND && strstr(j->failure, STREAM_TOO_BUSY);
 	c.foreign = tells && j->foreign;
 	if (j->op.kind == OP_SEND && exec_domain(j->x, j->op.guest, &info) == 0) {
 		c.downtime_ms = info.downtime_ms;
@@ -329,6 +330,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	space_watch(x);
 	watch_pools(x);
 	offers_watch(x);
+	carry_sweep(x);
 	devices_watch(x);
 	devices_confirm(x);
 	marks_follow(x);

@@ -58,6 +58,8 @@ struct job {
 	tickets tickets;
 	struct env_timer *timer;
 	struct fence_job *fence;
+	/* of a migration's target, about the volume after the first @parts: */
+	enum { SPARE_UNSEEN, SPARE_FREE, SPARE_CLAIMED } spare;
 	/* of a change: */
 	struct guest_spec *from;	/* @spec is where it goes */
 	char refusal[ERR_TEXT_MAX];	/* not empty: it is being taken back, for this reason */
@@ -119,6 +121,12 @@ struct exec {
 	char mending[MODEL_NAME_MAX];	/* the guest whose ejected devices are being plugged in; its jobs wait */
 	struct env_timer *offers_timer;
 	int64_t offers_wait_us;
+	char own_key[STREAM_KEY_SIZE];	/* as the driver offers it */
+	struct {
+		struct command gone;	/* of the spare file that is being removed, or was last */
+		bool busy;
+		struct mono next;	/* the same one not before */
+	} sweep;
 	struct map *locks;		/* pool -> struct lock */
 };
 
@@ -248,6 +256,14 @@ void volume_jobs_give_up(struct exec *x, const char *guest);
 void step_change(struct job *j);
 void step_reset(struct job *j);
 void change_mend(struct exec *x, const struct guest *g, struct local *l);	/* plugs in what the guest has ejected */
+
+/* carry.c */
+bool carry_prepare(struct job *j, const struct guest *g);	/* true once the target has files for all that goes along */
+void carry_sweep(struct exec *x);				/* removes this node's spare files that no migration fills */
+
+/* op_move.c: false while the ledger lacks the key of one end. */
+#define KEY_US (20 * US_PER_MS)
+bool move_way(const struct exec *x, const struct guest *g, struct stream_way *ret);
 
 /* offers.c */
 void offers_watch(struct exec *x);		/* from now on, if it does not yet */

@@ -20,6 +20,7 @@ static void look(void *ctx)
 				    : x->offers_wait_us * 2 + FIRST_US;
 	env_timer(&x->conf.env, &x->offers_timer, x->offers_wait_us, look, x);
 	offer_add(&c.offers, buf_cstr(&words));
+	STRCPY(x->own_key, offer_value(&c.offers, "key:"));
 	if (known && exec_may_run(x) && !offer_equal(&c.offers, &n->offers))
 		x->conf.events->report(x->conf.ctx, &c);
 }

@@ -140,6 +140,10 @@ static void create(struct job *j, enum access_mode mode, bool incoming)
 	machine_describe(x, g, j->spec, j->paths.v, &machine);
 	machine.args.epoch = j->op.epoch;
 	machine.args.listen_hosts = &hosts;
+	if (incoming && !move_way(x, g, &machine.args.way)) {
+		job_wait_for(j, KEY_US);
+		return;
+	}
 	if (incoming)
 		move_hosts(x, g, &hosts);
 	if (incoming && !hosts.n) {
@@ -200,7 +204,8 @@ bool job_make_process(struct job *j, enum access_mode mode, bool incoming)
 	}
 	if (!l && j->created && !j->failure[0])
 		job_fail(j, "its process ended at once");
-	if (!l && !j->created && !j->failure[0] && exec_may_run(j->x) && read_spec(j, g) && !job_map_next(j, mode) && !j->failure[0])
+	if (!l && !j->created && !j->failure[0] && exec_may_run(j->x) && read_spec(j, g) && (!incoming || carry_prepare(j, g)) && !j->failure[0] &&
+	    !job_map_next(j, mode) && !j->failure[0])
 		create(j, mode, incoming);
 	if (j->busy)
 		return false;

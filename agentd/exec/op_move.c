@@ -2,9 +2,11 @@
  * The halves of a live migration on this node (rules H1 to H3). The sequence is the model's; nothing here decides it. */
 #include "exec_priv.h"
 #include "policy/limits.h"
+#include "policy/offer.h"
 
 #define STREAM_BYTES_PER_S  (UINT64_C(4) << 30)	/* without a rule: the network is a limit */
 #define FIRST_DOWNTIME_MS   20
+#define BUSY_DOWNTIME_MS    1000	/* where the first try has ended */
 #define TELL_US		    (60 * US_PER_S)
 #define SEND_TIME_MIN_US    (1 * US_PER_S)
 #define SEND_TIME_MAX_US    (3600 * US_PER_S)
@@ -36,19 +38,50 @@ static int64_t time_left(const struct job *j)
 
 static uint64_t bytes_per_s(const struct model *m, const struct guest *g)
 {
-	uint64_t mib = g->resource.mib_per_s ? g->resource.mib_per_s : move_limits(m->rules).mib_per_s;
+	uint64_t mib = g->manner.mib_per_s ?: g->resource.mib_per_s ?: move_limits(m->rules).mib_per_s;
 
 	return mib ? mib << 20 : STREAM_BYTES_PER_S;
 }
 
 void move_hosts(const struct exec *x, const struct guest *g, struct hosts *ret)
 {
+	const struct node *target = model_node(x->conf.model, g->move.target.node);
+	const struct fact *own = target && g->manner.new_way ? fact_find(&target->facts, "migration_address") : NULL;
+
 	if (g->resource.target && g->resource.target == g->move.target.node) {
 		ret->n = 1;
 		STRCPY(ret->v[0], g->resource.address);
+	} else if (own) {
+		ret->n = 1;
+		STRCPY(ret->v[0], own->text);
 	} else {
 		x->conf.events->hosts(x->conf.ctx, g->move.target.node, g->move.from, ret);
 	}
+}
+
+static const char *key_of(const struct exec *x, uint32_t node)
+{
+	const struct node *n = model_node(x->conf.model, node);
+
+	return n ? offer_value(&n->offers, "key:") : "";
+}
+
+bool move_way(const struct exec *x, const struct guest *g, struct stream_way *ret)
+{
+	*ret = (struct stream_way){ .epoch = g->manner.new_way ? g->move.target.epoch : 0, .streams = g->manner.streams, .brakes = g->manner.brakes };
+	for (size_t i = 0; g->manner.with_disks && i < g->volumes.n; i++) {
+		const struct volume *v = model_volume(x->conf.model, g->volumes.v[i].pool, g->volumes.v[i].name);
+		int slot = v && v->spare.epoch == g->move.target.epoch ? machine_slot(g, v->pool, v->name) : -1;
+
+		if (slot < 0)
+			continue;
+		STRCPY(ret->carried[slot].pool, v->pool);
+		STRCPY(ret->carried[slot].volume, v->name);
+	}
+	if (!g->manner.new_way || g->manner.plain || !x->conf.driver.ops->offers)
+		return true;
+	STRCPY(ret->peer_key, key_of(x, x->node == g->move.from ? g->move.target.node : g->move.from));
+	return ret->peer_key[0] && x->own_key[0] && !strcmp(x->own_key, key_of(x, x->node));
 }
 
 static void begin_send(struct job *j, struct local *l, const struct guest *g)
@@ -58,6 +91,12 @@ static void begin_send(struct job *j, struct local *l, const struct guest *g)
 	struct hosts hosts;
 	struct err err;
 
+	if (!move_way(j->x, g, &params.way)) {
+		job_wait_for(j, KEY_US);
+		return;
+	}
+	if (g->manner.brakes && params.downtime_ms < BUSY_DOWNTIME_MS)
+		params.downtime_ms = BUSY_DOWNTIME_MS;
 	move_hosts(j->x, g, &hosts);
 	params.hosts = &hosts;
 	j->asked = true;

@@ -53,7 +53,7 @@ METHOD(CLUSTER_LEAVE, cluster_leave, "cluster.leave", OPERATE,
 METHOD(NODE_LIST, node_list, "node.list", READ, "[NODE]")
 METHOD(NODE_SHOW, node_show, "node.show", READ, "NODE", NEEDS(NODE, node))
 METHOD(NODE_DRAIN, node_drain, "node.drain", OPERATE, "its guests leave it, and it takes none",
-       NEEDS(NODE, node), AS_OF)
+       NEEDS(NODE, node), AS_OF, MAY(BOOL, with_disks))
 METHOD(NODE_ACTIVATE, node_activate, "node.activate", OPERATE, "ends a drain or a shutdown",
        NEEDS(NODE, node))
 METHOD(NODE_SHUTDOWN, node_shutdown, "node.shutdown", OPERATE,
@@ -179,7 +179,8 @@ METHOD(GUEST_PAUSE, guest_pause, "guest.pause", OPERATE, "likewise", NEEDS(NAME,
 METHOD(GUEST_RESUME, guest_resume, "guest.resume", OPERATE, "likewise", NEEDS(NAME, name),
        MAY(BOOL, force))
 METHOD(GUEST_MIGRATE, guest_migrate, "guest.migrate", OPERATE, "likewise", NEEDS(NAME, name),
-       MAY_AS(NODE, "to", node), AS_OF, MAY(BOOL, force))
+       MAY_AS(NODE, "to", node), AS_OF, MAY(BOOL, force), MAY(BOOL, with_disks), MAY(BOOL, plain),
+       MAY_NUMBER_AS("mib_per_s", size, 1, 1000000), MAY_NUMBER_AS("streams", max, 1, 16))
 METHOD(GUEST_INSTALL, guest_install, "guest.install", OPERATE,
        "marks a stopped guest as being installed on its first disk, see domus-install(7); answers: "
        "an ISO in its drives, of that disk's pool, which is deleted at the end. GUEST then has "

@@ -100,6 +100,7 @@ static void renamed(struct model *m, struct volume *v, const struct volume_task 
 	STRCPY(old, v->name);
 	tell(m, v, SAY("is called ", t->name, " now"));
 	STRCPY(moved->name, t->name);
+	memset(&moved->spare, 0, sizeof(moved->spare));	/* that file has the old name */
 	if (v->shared)
 		moved->shared = m->index;	/* nodes may have seen a later epoch of another one of that name */
 	memset(&v->snapshots, 0, sizeof(v->snapshots));

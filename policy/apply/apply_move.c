@@ -3,6 +3,7 @@
  * that brings it. */
 #include "apply_priv.h"
 
+#include "policy/carry.h"
 #include "policy/misses.h"
 
 #include <string.h>
@@ -17,6 +18,8 @@
  * Up to the hand-over (SENDING to ACTIVATING) only the source may run the guest, after it only
  * the target.
  */
+
+#define BUSY_STREAMS 4
 
 static const char *target_name(const struct model *m, const struct guest *g)
 {
@@ -78,6 +81,25 @@ static void cancel_sending(struct model *m, struct guest *g, const char *why)
 	guest_note(m, g, SAY(g->move.failed, "; ", owner_name(m, g), " is to go on with it"));
 }
 
+static bool says_plain(const struct model *m, uint32_t node)
+{
+	const struct fact *f = fact_find(&model_node(m, node)->facts, "migration_plain");
+
+	return f && !strcmp(fact_show(f).text, "true");
+}
+
+/* Both ends read it from here, so they agree whatever changes meanwhile. */
+static void fix_manner(const struct model *m, struct guest *g, uint32_t target)
+{
+	if (m->level < 6)
+		return;
+	if (!g->wants_move)
+		g->manner = (struct manner){ 0 };
+	g->manner.with_disks = carry_is_wanted(m, g);
+	g->manner.plain |= says_plain(m, g->owner.node) && says_plain(m, target);
+	g->manner.new_way = true;
+}
+
 int apply_move_begin(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
@@ -91,6 +113,7 @@ int apply_move_begin(struct model *m, const struct command *c, struct err *ret_e
 	rc = apply_check_grant(m, g, c, ret_err);
 	if (rc < 0)
 		return rc;
+	fix_manner(m, g, c->node);
 	g->move = (struct move){ .phase = MOVE_PREPARING,
 				 .target = { c->node, c->incarnation, m->index },
 				 .from = g->owner.node,
@@ -130,6 +153,8 @@ int apply_move_refuse(struct model *m, const struct command *c, struct err *ret_
 		return -ENOENT;
 	g->wants_move = false;
 	g->wanted_node = 0;
+	if (g->move.phase == MOVE_NONE)
+		g->manner = (struct manner){ 0 };
 	guest_note(m, g, c->reason);
 	return 0;
 }
@@ -164,6 +189,7 @@ static void try_hand_over(struct model *m, struct guest *g)
 	if (!g->move.sent || !g->move.loaded || !owner_online(m, &g->move.target))
 		return;
 	guest_note(m, g, SAY("handed over from ", owner_name(m, g), " to ", target_name(m, g)));
+	carry_hand_over(m, g);
 	g->owner = g->move.target;
 	g->move.phase = MOVE_ACTIVATING;
 	operation_order(m, g, OP_ACTIVATE, &g->owner);
@@ -214,12 +240,29 @@ void move_sent(struct model *m, struct guest *g, const struct operation *op,
 	try_hand_over(m, g);
 }
 
+/* The next rung of the ladder needs a new stream, and so a new process at the target. */
+static void try_harder(struct model *m, struct guest *g, const char *why)
+{
+	g->manner.brakes = true;
+	g->manner.streams = g->manner.streams ?: BUSY_STREAMS;
+	g->move.phase = MOVE_PREPARING;
+	g->move.target.epoch = m->index;
+	g->move.deadline_us = m->time_us + ha_conf_default.move_deadline_us;
+	g->move.loaded = false;
+	g->move.failed[0] = '\0';
+	operation_order(m, g, OP_PREPARE_IN, &g->move.target);
+	guest_note(m, g, SAY(why, "; the migration begins anew with ", NUM(g->manner.streams), " streams, and may slow the guest down"));
+}
+
 /* Its executor has seen the guest run again before it reported. */
 void move_send_failed(struct model *m, struct guest *g, const struct operation *op,
 		      const struct command *c)
 {
 	(void)op;
-	failed_at_source(m, g, c->text);
+	if (c->too_busy && !g->manner.brakes && g->state == GUEST_MIGRATING && is_missed(m, g))
+		try_harder(m, g, c->text);
+	else
+		failed_at_source(m, g, c->text);
 }
 
 void move_activated(struct model *m, struct guest *g, const struct operation *op,

@@ -111,7 +111,14 @@ static int set_drain(struct model *m, const struct command *c, bool drain, struc
 
 int apply_node_drain(struct model *m, const struct command *c, struct err *ret_err)
 {
-	return set_drain(m, c, true, ret_err);
+	struct node *n = model_node(m, c->node);
+	int rc = set_drain(m, c, true, ret_err);
+
+	if (rc == 0 && n->drains_disks != c->with_disks) {
+		n->drains_disks = c->with_disks;
+		n->revision = m->index;
+	}
+	return rc;
 }
 
 int apply_node_activate(struct model *m, const struct command *c, struct err *ret_err)

@@ -39,6 +39,9 @@ typedef void done_fn(struct model *m, struct guest *g, const struct operation *o
 /* apply_machine.c, apply_reboot.c */
 done_fn machine_changed, machine_not_changed, machine_reset, machine_not_reset;
 
+/* apply_carry.c: just before the owner changes. */
+void carry_hand_over(struct model *m, const struct guest *g);
+
 /* apply_move.c */
 done_fn move_prepared, move_prepare_failed, move_sent, move_send_failed, move_activated,
 	move_activate_failed, move_resumed, move_resume_failed;

@@ -295,6 +295,23 @@ static int migrate_alone(struct model *m, struct planner *p, struct guest *g, co
 	return 0;
 }
 
+/* The planner reads from the guests whether their disks go along. So that is set first, and put back for each guest that stays. */
+static int migrate_so(struct model *m, struct planner *p, const guest_company *all, const struct command *c, struct err *ret_err)
+{
+	_cleanup_(mem_freep) struct manner *before = mem_alloc0(all->n * sizeof(*before));
+	int rc;
+
+	for (size_t i = 0; i < all->n; i++) {
+		before[i] = all->v[i]->manner;
+		model_guest(m, all->v[i]->name)->manner = (struct manner){ .with_disks = c->with_disks, .plain = c->plain, .mib_per_s = c->mib_per_s, .streams = c->streams };
+	}
+	rc = all->n > 1 ? migrate_company(m, p, all, c, ret_err) : migrate_alone(m, p, model_guest(m, c->name), c, ret_err);
+	for (size_t i = 0; i < all->n; i++)
+		if (rc < 0 || all->v[i]->revision != m->index)
+			model_guest(m, all->v[i]->name)->manner = before[i];
+	return rc;
+}
+
 int apply_guest_migrate(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
@@ -314,7 +331,9 @@ int apply_guest_migrate(struct model *m, const struct command *c, struct err *re
 	p = planner_new(m, m->rules, m->time_us);
 	if (m->level >= 5)
 		planner_company(p, g->name, &company);
-	rc = company.n > 1 ? migrate_company(m, p, &company, c, ret_err) : migrate_alone(m, p, g, c, ret_err);
+	if (!company.n)
+		vec_push(&company, g);
+	rc = migrate_so(m, p, &company, c, ret_err);
 	vec_free(&company);
 	return rc;
 }

@@ -34,6 +34,7 @@ static void act_settle(struct model *m, struct guest *g)
 {
 	operation_end(m, g);
 	g->move = (struct move){ 0 };
+	g->manner = (struct manner){ 0 };
 	forget_wish(g);
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a node costs a guest, and what rules it out: the same for a decision and for its explanation. */
 #include "planner_priv.h"
+#include "policy/carry.h"
 #include "policy/offer.h"
 
 #include "policy/misses.h"
@@ -266,7 +267,7 @@ const struct volume *planner_out_of_reach(const struct planner *p, const struct 
 	const struct volume *v = NULL;
 
 	for (size_t i = 0; p->scattered && !v && i < a->n; i++)
-		v = sites_out_of_reach(p->m, a->who[i]->record, p->nodes.v[node].id);
+		v = carry_left_behind(p->m, a->who[i]->record, p->nodes.v[node].id);
 	return v;
 }
 

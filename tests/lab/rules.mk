@@ -42,3 +42,15 @@ check-vm:
 	+@$(MAKE) -s --no-print-directory $(VM_PROGRAMS)
 	@BUILD=$(abspath $(B)) VM_PROGRAMS='$(VM_PROGRAMS)' $(PYTHON) -m pytest -q -p no:cacheprovider \
 		--basetemp=$(abspath $(B))/pytest-vm $(if $K,-k "$K") $(VM_TESTS)
+
+#	make torture-migrate [MIGRATIONS=1000] [SEED=1]	migrations that are broken at random moments
+#	make check-slow [K=word]			lab tests that take too long for each change
+.PHONY: torture-migrate check-slow
+torture-migrate:
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture_migrate.py $(or $(MIGRATIONS),1000) $(or $(SEED),1)
+
+check-slow:
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider \
+		--basetemp=$(abspath $(B))/pytest-slow $(if $K,-k "$K") $(wildcard tests/lab/slow_*.py)

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The QEMU driver: what is done about a guest that writes its memory faster than that is sent.
+ *
+ * First it may stand still for longer. QEMU takes more streams and a brake only before it begins, so then the
+ * migration is given up, and policy orders the next one with both. There the brake is pulled last. */
+#include "qemu_int.h"
+
+#include <stdio.h>
+
+#define PASSES_PER_RUNG 3
+#define BRAKED_RUNGS \
+	5 /* QEMU brakes harder every second pass, by 25 %: by then the guest nearly stands */
+
+static void give_up(struct domain *d)
+{
+	char why[ERR_TEXT_MAX];
+
+	snprintf(why, sizeof(why), STREAM_TOO_BUSY ": %llu MiB are left after %u passes%s",
+		 (unsigned long long)(d->send.least_start >> 20), d->send.passes,
+		 d->way.brakes ? ", though it was slowed down" : "");
+	qemu_send_stop(d, why);
+}
+
+/* A rung on which the rest has shrunk by a quarter is good enough. */
+static bool has_shrunk(struct qemu_send *s)
+{
+	bool shrunk = s->least_start / 3 < s->rung_start / 4;
+
+	s->rung_start = s->least_start;
+	return shrunk;
+}
+
+void qemu_ladder_pass(struct domain *d)
+{
+	struct qemu_send *s = &d->send;
+	bool shrunk;
+
+	if (++s->passes % PASSES_PER_RUNG)
+		return;
+	shrunk = has_shrunk(s);
+	if (s->downtime_ms < QEMU_DOWNTIME_MAX_MS) {
+		s->downtime_ms = s->downtime_ms * 2 > QEMU_DOWNTIME_MAX_MS ? QEMU_DOWNTIME_MAX_MS
+									   : s->downtime_ms * 2;
+		qmp_conn_callf(d->qmp, "migrate-set-parameters", qmp_ignore, NULL, "{s:i}",
+			       "downtime-limit", (int)s->downtime_ms);
+	} else if (shrunk || !d->way.epoch) {
+		return;
+	} else if (!d->way.brakes || s->braked++ == BRAKED_RUNGS) {
+		give_up(d);
+	} else {
+		qmp_conn_callf(d->qmp, "migrate-set-parameters", qmp_ignore, NULL, "{s:i, s:i}",
+			       "max-cpu-throttle", 99, "cpu-throttle-increment", 25);
+	}
+}
