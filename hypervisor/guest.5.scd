@@ -30,7 +30,7 @@ The first value is the default. A running guest takes a key with a + at once, an
 + memory_mib        at once up to what the guest was started with
   memory_max_mib    it starts with this much, and a balloon takes the rest
 + vcpus             1; grows at once up to vcpus_max, shrinks at a start
-  vcpus_max
+  vcpus_max         all are cores of one socket
   cpu               see PROCESSOR
   cpu_weight        100 for each processor: its share of a busy node
   firmware          bios, uefi

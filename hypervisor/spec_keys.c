@@ -128,15 +128,16 @@ const char *spec_key_near(const struct spec_key *keys, const char *name)
 		{ "rate", "mbit_per_s" },    { "tag", "vlan" },
 	};
 	struct meant meant = meant_begin(name, strlen(name));
-	struct meant other = meant;
 
-	for (size_t i = 0; i < ARRAY_SIZE(others); i++) {
-		meant_try(&other, others[i].word);
-		if (other.best && other.distance <= (strlen(name) > 4) &&
-		    spec_key_find(keys, others[i].key))
+	if (spec_key_find(keys, name))
+		return spec_key_find(keys, name)->name;
+	for (size_t i = 0; i < ARRAY_SIZE(others); i++)
+		if (!strcasecmp(name, others[i].word) && spec_key_find(keys, others[i].key))
 			return others[i].key;
-		other = meant;
-	}
+	if (spec_key_find(keys, "memory_mib"))
+		meant_try(&meant, "memory");
+	if (meant.best)
+		return "memory_mib";
 	for (; keys->name; keys++) {
 		if (strlen(name) > 2 && strcasestr(keys->name, name))
 			return keys->name;

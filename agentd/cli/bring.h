@@ -56,5 +56,7 @@ const char *bring_format(const struct brought *one);
 /* bring.c. bring_end follows bring_volumes in any case: it undoes all if @exit_code is a failure, and returns it. */
 int bring_volumes(struct bring *b);
 int bring_end(struct bring *b, int exit_code);
+/* Whether it is a qcow2 that names another file as its base. */
+bool bring_needs_base(const struct brought *one);
 
 #endif

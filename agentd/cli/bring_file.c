@@ -91,6 +91,14 @@ bool bring_locate(const char *described_in, struct brought *one, struct err *ret
 	return false;
 }
 
+bool bring_needs_base(const struct brought *one)
+{
+	char head[HEAD_BYTES];
+
+	read_head(one->path, head);
+	return !memcmp(head, "QFI\xfb", 4) && memcmp(head + QCOW_BASE_AT, (char[8]){ 0 }, 8);
+}
+
 /* The content never makes a qcow2 of a disk: a guest can write any header into its raw disk. */
 const char *bring_format(const struct brought *one)
 {

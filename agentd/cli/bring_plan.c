@@ -6,6 +6,7 @@
 
 #include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 const json_t *bring_pool(const json_t *pools, const char *name)
 {
@@ -92,6 +93,11 @@ static enum bring_way way_of_file(const struct bring *b, struct brought *one, st
 
 	if (!strcmp(format, "qed") || !strcmp(format, "qcow"))
 		err_set(ret_why, -EINVAL, "Domus reads no %s: convert %s with qemu-img", format,
+			one->path);
+	else if (bring_needs_base(one))
+		err_set(ret_why, -EINVAL,
+			"%s needs another file as its base: make one file of it with qemu-img "
+			"convert",
 			one->path);
 	else if (adopt && !obstacle && !is_medium(one))
 		return BRING_LINK;
@@ -203,6 +209,11 @@ int bring_plan(struct bring *b)
 	const json_t *sources = json_object_get(b->read, "sources");
 	int ret = 0;
 
+	if (geteuid() != 0 && !cli_flag(b->cli, OPT_DRY_RUN) &&
+	    (cli_flag(b->cli, OPT_ADOPT) || cli_flag(b->cli, OPT_IMPORT)))
+		return cli_error(b->cli, reply_exit_code(REPLY_DENIED),
+				 "guest %s: only root may adopt or import files",
+				 b->cli->verb->name);
 	for (size_t i = 0; ret == 0 && i < json_array_size(sources); i++) {
 		struct brought *one = vec_add(&b->all);
 

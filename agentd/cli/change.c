@@ -20,6 +20,8 @@ int change_begin(struct cli *cli, const char *guest, struct change *c)
 	int ret;
 
 	*c = (struct change){ .cli = cli, .name = guest };
+	if (strpbrk(guest, "*?"))
+		return change_misuse(cli, "it takes one guest, and no pattern");
 	ret = cli_call(cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", guest), &c->before);
 	if (ret)
 		return ret;
@@ -48,6 +50,25 @@ static json_t *lines_json(const struct buf *lines)
 	return list;
 }
 
+/* Why a change waits, where a person would expect it at once. */
+static void explain(struct cli *cli, const struct buf *later)
+{
+	static const char *const rows[][2] = {
+		{ "memory_mib ", "memory grows at once only up to the memory_max that the guest "
+				 "was started with" },
+		{ "vcpus ", "processors only grow at once, up to the vcpus_max that the guest was "
+			    "started with" },
+		{ ") removed",
+		  "only a device on a port can be unplugged: see PLACES in domus-guest(5)" },
+		{ ") added",
+		  "a device is plugged in only while a port is free, and not on sata or ide" },
+	};
+
+	for (size_t i = 0; !cli_flag(cli, OPT_LATER) && i < ARRAY_SIZE(rows); i++)
+		if (strstr(buf_cstr(later), rows[i][0]))
+			fprintf(cli->io->out, "%s\n", rows[i][1]);
+}
+
 static void tell(struct change *c, const struct reply *after)
 {
 	_cleanup_(buf_free) struct buf now = { 0 }, later = { 0 };
@@ -66,6 +87,8 @@ static void tell(struct change *c, const struct reply *after)
 		return;
 	machine_lines(cli, cli_int(g, "layout") ? "at once" : "changed", &now);
 	machine_lines(cli, "next start", &later);
+	if (!now.len && cli_int(g, "layout") >= 2)
+		explain(cli, &later);
 	if (later.len)
 		fprintf(cli->io->out, "%sfor a new start: domus guest reboot %s\n",
 			cli_int(g, "layout") < 2

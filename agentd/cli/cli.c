@@ -287,6 +287,8 @@ static int take_option(struct cli *cli, int argc, char **argv, int *i)
 			cli->options[o] = arg[len] ? arg + len + 1 : argv[++*i];
 		return 0;
 	}
+	if (phrasebook_option(arg))
+		return cli_error(cli, EXIT_USAGE, "unknown option \"%s\": %s", arg, phrasebook_option(arg));
 	return usage_error(cli, "unknown option", arg);
 }
 

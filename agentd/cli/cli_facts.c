@@ -40,15 +40,17 @@ int facts_set(struct cli *cli, const char *what)
 	char done[160];
 	int ret = 0;
 
+	if (strpbrk(cli->args[0], "*?") && strcmp(what, "node"))
+		ret = cli_error(cli, EXIT_USAGE, "guest %s takes one guest, and no pattern", cli->verb->name);
 	for (int i = 1; i < cli->n_args && ret == 0; i++)
 		ret = take(cli, cli->args[i], facts);
 	if (ret) {
 		json_decref(facts);
 		return ret;
 	}
-	snprintf(done, sizeof(done), "noted of %s", cli->args[0]);
+	snprintf(done, sizeof(done), "noted of %s, as a fact for rules", cli->args[0]);
 	ret = cli_order(cli, METHOD_FACTS_SET, json_pack("{s:s, s:O}", what, cli->args[0], "facts", facts), done);
-	if (ret == 0)
+	if (ret == 0 && (!strcmp(what, "node") || strcmp(cli->verb->name, "set")))	/* guest set has a warning of its own */
 		warn_of_sizes(cli, what, facts);
 	json_decref(facts);
 	return ret;

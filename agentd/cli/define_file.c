@@ -115,6 +115,27 @@ static int ask_pools(struct cli *cli, struct reply *ret)
 	return cli_call(cli, METHOD_POOL_LIST, NULL, ret);
 }
 
+/* A guest of that name is replaced only if the file is about its disks. */
+static int check_replaced(struct bring *b)
+{
+	const char *name = cli_str(json_object_get(b->read, "definition"), "name");
+	_cleanup_(reply_clear) struct reply old = { 0 };
+	const json_t *volumes;
+
+	if (cli_flag(b->cli, OPT_DRY_RUN) || cli_flag(b->cli, OPT_FORCE))
+		return 0;
+	client_call(&b->cli->client, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name), &old);
+	volumes = json_object_get(old.result, "volumes");
+	for (size_t i = 0; i < b->all.n; i++)
+		if (volume_find(volumes, &b->all.v[i].volume))
+			return 0;
+	return json_array_size(volumes) ? cli_error(b->cli, EXIT_REFUSED,
+						    "guest %s: there is a guest %s with other "
+						    "disks: say --name, or --force to replace it",
+						    b->cli->verb->name, name)
+					: 0;
+}
+
 static int carry_out(struct bring *b, struct reply *ret)
 {
 	_cleanup_(mem_freep) char *text =
@@ -147,7 +168,7 @@ static int define_foreign(struct cli *cli, const struct format *format, const st
 	code = ask_pools(cli, &pools);
 	b.pools = pools.result;
 	if (code == 0)
-		code = bring_plan(&b) ?: carry_out(&b, ret);
+		code = bring_plan(&b) ?: check_replaced(&b) ?: carry_out(&b, ret);
 	vec_free(&b.all);
 	json_decref(b.read);
 	return code;

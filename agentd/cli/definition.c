@@ -9,8 +9,6 @@
 
 #include <string.h>
 
-#define STATE_BYTES (4 << 20) /* one extent of a volume group */
-
 int definition_parse(const json_t *json, struct guest_spec **ret_spec, struct err *ret_err)
 {
 	_cleanup_(mem_freep) char *text = json_dumps(json, JSON_COMPACT);
@@ -36,11 +34,16 @@ static int make_volume(struct cli *cli, const struct spec_disk *state, made_volu
 	STRCPY(v.pool, state->pool);
 	STRCPY(v.name, state->volume);
 	ret = volume_fetch(cli, &v, &there);
+	if (there && !*cli_str(there, "guest"))
+		cli_error(cli, 0,
+			  "the volume %s/%s is there already, and is used as it is: for fresh "
+			  "state delete it first",
+			  v.pool, v.name);
 	if (ret || there)
 		return ret;
-	return made_add(
-		cli, made, METHOD_VOLUME_CREATE,
-		json_pack("{s:s, s:s, s:i}", "pool", v.pool, "name", v.name, "size", STATE_BYTES));
+	return made_add(cli, made, METHOD_VOLUME_CREATE,
+			json_pack("{s:s, s:s, s:i}", "pool", v.pool, "name", v.name, "size",
+				  DEFINITION_STATE_BYTES));
 }
 
 /* The agent finds the same names, by the same call. */

@@ -13,6 +13,7 @@
  */
 int definition_send(struct cli *cli, const char *text, size_t len, struct reply *ret);
 
+#define DEFINITION_STATE_BYTES (4 << 20) /* one extent of a volume group */
 /* Makes those of the two volumes that @spec needs and that are not there. */
 int definition_make_state(struct cli *cli, const struct guest_spec *spec, made_volumes *made);
 

@@ -366,7 +366,7 @@ If the guest writes its memory faster than that is sent, the downtime is doubled
 These verbs say what has changed at once and what waits for the next start (*changed* and *pending* in JSON). With *--later* all of it waits. *domus-guest*(5) has the keys.
 
 *guest set* _GUEST_ _NAME_=_VALUE_... [*--later*] [*--force*]
-	As in *memory=2G vcpus=4*. A word that is no setting is noted as by *guest fact*, with a warning if it resembles one. *os*, *description* and *hostname* are both.
+	As in *memory=2G vcpus=4*. A name that is no key is noted as by *guest fact*, with a warning if it resembles one. A key is noted as a fact too, whatever its value, if the guest or the rules have such a fact already, and so are *os*, *description* and *hostname*.
 
 *guest disk* add|remove|set _GUEST_ _SIZE_|_VOLUME_|_DISK_ [_KEY_=_VALUE_...] [*--format* raw|qcow2] [*--sparse*] [*--later*] [*--force*]
 	*add* takes a volume, or makes one of a size such as 10G in the pool of the first disk (or *pool=*). _DISK_ is a name such as disk1, or the volume. *remove* keeps the volume. *volume resize* makes a disk larger.

@@ -2,6 +2,7 @@
  * domus guest delete. */
 #include "change.h"
 
+#include <fnmatch.h>
 #include <string.h>
 
 /* What the guest alone writes, and a cloud-init seed that no clone reads any more. */
@@ -34,19 +35,30 @@ static int check_free(struct cli *cli, const json_t *all, const struct volume_na
 	return 0;
 }
 
+/* The state of a firmware or a TPM that was switched off. A later guest of this name would get it. */
+static bool is_left_of(const char *guest, const json_t *volume)
+{
+	char pattern[128];
+
+	snprintf(pattern, sizeof(pattern), "%s-@(uefi|secureboot|tpm)", guest);
+	return !*cli_str(volume, "guest") && cli_int(volume, "size") == DEFINITION_STATE_BYTES &&
+	       fnmatch(pattern, cli_str(volume, "name"), FNM_EXTMATCH) == 0;
+}
+
 static int list_own(struct cli *cli, const json_t *guest, made_volumes *own, struct buf *names)
 {
-	const json_t *volumes = json_object_get(guest, "volumes");
 	struct reply all;
 	int ret = cli_call(cli, METHOD_VOLUME_LIST, NULL, &all);
 
-	for (size_t i = 0; ret == 0 && i < json_array_size(volumes); i++) {
-		const json_t *used = json_array_get(volumes, i);
+	for (size_t i = 0; ret == 0 && i < json_array_size(all.result); i++) {
+		const json_t *volume = json_array_get(all.result, i), *used;
 		struct volume_name v;
 
-		STRCPY(v.pool, cli_str(used, "pool"));
-		STRCPY(v.name, cli_str(used, "name"));
-		if (!is_own(guest, used, volume_find(all.result, &v)))
+		STRCPY(v.pool, cli_str(volume, "pool"));
+		STRCPY(v.name, cli_str(volume, "name"));
+		used = volume_find(json_object_get(guest, "volumes"), &v);
+		if (used ? !is_own(guest, used, volume)
+			 : !is_left_of(cli_str(guest, "name"), volume))
 			continue;
 		buf_printf(names, "%s%s/%s", own->n ? ", " : "", v.pool, v.name);
 		vec_push(own, v);

@@ -144,6 +144,10 @@ static int add_disk(struct change *c, const struct kind *k, json_t *list, char *
 	json_array_append_new(list, disk);
 	if (strchr(words[0], '='))
 		return apply_words(c, k, disk, words);
+	if (!words[0][strspn(words[0], "0123456789")])
+		return change_misuse(
+			c->cli,
+			"a size needs its unit, as in 10G; a volume of such a name needs its pool");
 	if (text_parse_bytes(words[0], &bytes) < 0 ||
 	    isdigit((unsigned char)words[0][strlen(words[0]) - 1]))
 		return name_volume(c, words[0], disk) ?: apply_words(c, k, disk, words + 1);
@@ -203,6 +207,8 @@ static int run(struct cli *cli, const struct kind *k, const struct action *actio
 	int n = cli->n_args - 2, ret;
 	struct change c;
 
+	if (!a && (!strcmp(cli->args[0], "resize") || !strcmp(cli->args[1], "resize")))
+		return change_misuse(cli, "for that see: domus volume resize --help");
 	if (!a || n < a->min || (a->max >= 0 && n > a->max))
 		return cli_error(cli, EXIT_USAGE, "usage: domus guest %s %s", cli->verb->name,
 				 a ? a->usage : cli->verb->args);

@@ -6,13 +6,43 @@
 
 #include "policy/fact.h"
 
-#include <ctype.h>
+#include <fnmatch.h>
 #include <string.h>
 
 /* Rules may select by these names, which were facts before they were keys: they are both now. */
 static bool is_label(const char *name)
 {
 	return !strcmp(name, "os") || !strcmp(name, "description") || !strcmp(name, "hostname");
+}
+
+/* What people know as a setting, and is a verb here. */
+static const char *verb_for(const char *name)
+{
+	static const char *const rows[][2] = {
+		{ "name", "rename" },     { "onboot", "start" },
+		{ "autostart", "start" }, { "bridge", "nic" },
+		{ "vlan", "nic" },        { "net[0-9]", "nic" },
+		{ "cdrom*", "media" },    { "@(scsi|virtio|sata|ide|disk)[0-9]", "disk" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		if (fnmatch(rows[i][0], name, FNM_EXTMATCH) == 0)
+			return rows[i][1];
+	return NULL;
+}
+
+/* Whether the site has used a key's name for a fact, before there was such a key. */
+static bool is_fact_here(struct change *c, const char *name)
+{
+	_cleanup_(reply_clear) struct reply rules = { 0 };
+
+	if (spec_has_key(name))
+		return false;
+	if (is_label(name) || json_object_get(json_object_get(c->before.result, "facts"), name))
+		return true;
+	return strncmp(name, "memory", 6) &&
+	       cli_call(c->cli, METHOD_POLICY_SHOW, NULL, &rules) == 0 &&
+	       strstr(cli_str(rules.result, "text"), name);
 }
 
 struct words {
@@ -25,22 +55,22 @@ static int sort_word(struct change *c, const char *word, struct words *w)
 {
 	_cleanup_(mem_freep) char *name = mem_strndup(word, strcspn(word, "="));
 	const char *value = word + strlen(name) + 1;
-	bool is_fact = json_object_get(json_object_get(c->before.result, "facts"), name);
-	bool only_fact = !strcmp(name, "name") ||
-			 (!strcmp(name, "hostname") && !cli_bool(c->spec, "cloud_init"));
+	bool no_key =
+		verb_for(name) || (!strcmp(name, "hostname") && !cli_bool(c->spec, "cloud_init"));
+	bool is_fact = is_fact_here(c, name);
 	struct err err = { 0 };
 	struct fact fact;
-	int r = only_fact ? -ENOENT : settings_apply(c->spec, word, &err);
+	int r = no_key ? -ENOENT : settings_apply(c->spec, word, &err);
 
-	if (r == -EINVAL &&
-	    (spec_has_key(name) || (!strncmp(name, "memory", 6) && isdigit((unsigned char)*value))))
+	if (verb_for(name))
+		err_set(&err, -EINVAL, "for %s see: domus guest %s --help", name, verb_for(name));
+	if ((r == -EINVAL && !is_fact) || !strcmp(name, "name"))
 		return change_misuse(c->cli, err.text);
 	w->any_setting |= r == 0;
-	if (r < 0 || ((is_fact || is_label(name)) && !spec_has_key(name) &&
-		      fact_parse(name, *value ? value : "x", &fact, NULL) == 0))
+	if (r < 0 || (is_fact && fact_parse(name, *value ? value : "x", &fact, NULL) == 0))
 		json_object_set_new(w->facts, name, json_string(value));
-	if (r < 0 && !is_fact && !only_fact && !is_label(name) && *value &&
-	    spec_key_near(spec_keys, name))
+	if (r < 0 && !is_label(name) && *value &&
+	    (verb_for(name) || spec_key_near(spec_keys, name)))
 		w->doubt = err;
 	return 0;
 }
@@ -71,7 +101,7 @@ static bool may_change(const struct cli *cli)
 
 		if (!*name || !strchr(cli->args[i], '='))
 			return false;
-		any |= spec_key_near(spec_keys, name) != NULL;
+		any |= spec_key_near(spec_keys, name) || verb_for(name);
 	}
 	return any;
 }

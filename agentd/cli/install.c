@@ -6,6 +6,7 @@
 #include "hypervisor/spec.h"
 #include "text.h"
 
+#include <net/if.h>
 #include <stdarg.h>
 #include <string.h>
 
@@ -161,6 +162,21 @@ static int check_name_is_free(struct install *in)
 		in->disk.pool, in->disk.name);
 }
 
+static int check_node(struct install *in)
+{
+	const char *node = in->cli->options[OPT_ON],
+		   *bridge = in->cli->options[OPT_BRIDGE] ?: "none";
+
+	if (node)
+		return install_order(in, METHOD_NODE_SHOW, json_pack("{s:s}", "node", node));
+	if (strcmp(bridge, "none") && !if_nametoindex(bridge))
+		return install_error(
+			in, EXIT_USAGE,
+			"this node has no bridge %s: make it, or name a node that has it with --on",
+			bridge);
+	return 0;
+}
+
 static int open_scratch(struct install *in)
 {
 	struct err err;
@@ -229,10 +245,12 @@ static void clear_up(struct install *in, int exit_code)
 int guest_install(struct cli *cli)
 {
 	static install_fn *const steps[] = {
-		check_options,       read_options,        install_read_answers,
-		choose_pool,         check_name_is_free,  open_scratch,
-		install_find_source, install_find_system, install_settle_answers,
-		install_make_spec,   carry_out,
+		check_options,        read_options,
+		install_read_answers, choose_pool,
+		check_name_is_free,   check_node,
+		open_scratch,         install_find_source,
+		install_find_system,  install_settle_answers,
+		install_make_spec,    carry_out,
 	};
 	struct install in = { .cli = cli, .name = cli->args[0] };
 	int ret = 0;

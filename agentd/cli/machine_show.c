@@ -37,6 +37,11 @@ void machine_warn(struct cli *cli, const json_t *g)
 	json_array_foreach(json_object_get(g, "lacking"), i, lack)
 		cli_error(cli, 0, "%s lacks %s, which %s asks for", cli_str(lack, "node"),
 			  cli_str(lack, "what"), cli_str(g, "name"));
+	if (!strncmp(cli_str(json_array_get(json_object_get(g, "lacking"), 0), "what"),
+		     "bridge:", 7))
+		cli_error(cli, 0,
+			  "make that bridge, or say: domus guest nic set %s CARD bridge=NAME",
+			  cli_str(g, "name"));
 }
 
 /* Those of @keys that @object has, as the verbs take them. */

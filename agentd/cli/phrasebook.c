@@ -2,6 +2,8 @@
  * The commands of xl, xm, virsh and qm, and ours for each. */
 #include "phrasebook.h"
 
+#include "base/mem.h"
+
 #include <string.h>
 
 #define XEN(words) words, words
@@ -108,5 +110,24 @@ const char *phrasebook_find(const char *verb)
 		for (enum tool t = 0; t < TOOL_MAX; t++)
 			if (has_word(p->theirs[t], verb))
 				return p->ours;
+	return NULL;
+}
+
+const char *phrasebook_option(const char *option)
+{
+	static const char *const rows[][2] = {
+		{ "--all, --live, --online, --full, --persistent",
+		  "leave it out: Domus does so anyway" },
+		{ "--cdrom", "say --media" },
+		{ "--location", "say --netboot" },
+		{ "--config", "say --later" },
+		{ "--remove-all-storage, --purge", "say: domus guest delete GUEST --disks" },
+		{ "--copy-storage-all, --with-local-disks", "say --with-disks" },
+		{ "--bwlimit", "say --bandwidth" },
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		if (has_word(rows[i][0], option))
+			return rows[i][1];
 	return NULL;
 }

@@ -18,5 +18,7 @@ extern const struct phrase phrasebook[];
 bool phrasebook_print(FILE *f, const char *tool);
 /* Our command for a verb of any of them, or NULL. */
 const char *phrasebook_find(const char *verb);
+/* What to say instead of another program's option, or NULL. */
+const char *phrasebook_option(const char *option);
 
 #endif

@@ -76,6 +76,9 @@ static int check_value(const struct spec_key *keys, const struct spec_key *key, 
 	} device;
 	char *base = keys == spec_keys ? (char *)spec : (char *)&device;
 
+	if (key->type == &spec_cpu && strlen(json_string_value(value)) < 3)
+		return spec_key_wants(key, "a processor model: for their number say vcpus",
+				      ret_err);
 	if (json_is_null(value) && strstr(key->name, "memory"))
 		return spec_key_wants(key, "a size such as 512M or 2G", ret_err);
 	return key->type->read(key, value, base + key->offset, ret_err);

@@ -7,7 +7,7 @@
 
 #define PYTHON \
 	"this is Python or a slip, and Domus runs no programs: write KEY = VALUE with a number, " \
-	"a text in quotes or a [list]"
+	"a text in quotes or a [list], and delete the other lines"
 
 struct parser {
 	const char *at;

@@ -61,7 +61,7 @@ _KEY_=_VALUE_
 	The node of the first start.
 
 *--dry-run*
-	Prints the definition and Domus's answers, and makes nothing.
+	Prints the definition and Domus's answers, and makes nothing. It does not read an image, and compares no checksum.
 
 # ANSWERS
 

@@ -175,6 +175,8 @@ static void test_refused(void **state)
 {
 	static const char *const rows[][2] = {
 		{ "'firmwear':'uefi'", "mean \"firmware\"" },
+		{ "'cores':2", "mean \"vcpus\"" },
+		{ "'memroy':2", "mean \"memory_mib\"" },
 		{ "'memory':1", "mean \"memory_mib\"" },
 		{ "'disks':[{'volume':'a','cahce':'none'}]", "mean \"cache\"" },
 		{ "'secure_boot':true", "needs \"firmware\"" },
