@@ -178,7 +178,7 @@ static int adopt_process(struct domain *d, struct err *ret_err)
 		return not_now(d, err_set(ret_err, r, "%s", err.text));
 	qemu_consoles_open(d);
 	if (d->record.carries) /* its mirrors are given up, and may hang */
-		stream_cut(d->info.pid, d->pidfd);
+		stream_cut(&d->send.held, d->info.pid, d->pidfd);
 	d->unannounced = true;
 	env_timer(&d->q->env, &d->adopt_deadline, ADOPT_US, adopt_late, d);
 	qemu_reconnect(d);

@@ -59,6 +59,7 @@ struct qemu_send {
 	struct hosts hosts;	/* numbers; none: QEMU connects to @address by itself */
 	char host[QEMU_ADDRESS_MAX]; /* that of @address */
 	uint16_t port, disks_port;
+	stream_held held;
 	bool ordered;		/* QEMU was told to migrate */
 	bool finishing;		/* the mirrors were told to end */
 	unsigned int braked;	/* rungs of the ladder with the brake pulled */

@@ -33,6 +33,7 @@ void qemu_send_forget(struct domain *d)
 	env_cancel(env, &d->send.last_pass);
 	env_cancel(env, &d->send.cancel);
 	env_cancel(env, &d->send.mirrors);
+	stream_let_go(&d->send.held);
 	qemu_flush_end(d);
 	stream_out_close(TAKE_PTR(d->send.stream));
 }
@@ -111,7 +112,7 @@ static void yank(void *ctx)
 
 	if (d->info.state != DOMAIN_SENDING || d->send.ending)
 		return;
-	stream_cut(d->info.pid, d->pidfd);
+	stream_cut(&d->send.held, d->info.pid, d->pidfd);
 	if (d->qmp)
 		qmp_conn_call_oob(d->qmp, "yank", "{\"instances\":[{\"type\":\"migration\"}]}",
 				  qmp_ignore, NULL);
@@ -138,7 +139,7 @@ static void give_up(struct domain *d, const char *why, qmp_done_fn *answered, vo
 		snprintf(d->send.why, sizeof(d->send.why), "%s", why);
 	qmp_conn_call(d->qmp, "migrate_cancel", NULL, answered, ctx);
 	if (!d->send.ordered) {
-		stream_cut(d->info.pid, d->pidfd);
+		stream_cut(&d->send.held, d->info.pid, d->pidfd);
 		end_unsent(d, why);
 		return;
 	}
@@ -207,7 +208,7 @@ static void failed(struct domain *d, enum domain_state state, const char *troubl
 
 	err_set(&why, 0, "%s%s%s", d->send.why, trouble[0] ? ": " : "", trouble);
 	if (d->record.carries) {
-		stream_cut(d->info.pid, d->pidfd);
+		stream_cut(&d->send.held, d->info.pid, d->pidfd);
 		qemu_copies_end(d, qmp_ignore);
 	}
 	qemu_set_state(d, state, why.text);
@@ -303,6 +304,8 @@ static void source_event(struct domain *d, const char *status)
 {
 	if (!d->send.ordered)
 		return;
+	if (!strcmp(status, "active") && !d->send.held.n && !d->send.ending)
+		stream_hold(&d->send.held, d->info.pid, d->pidfd);
 	if (!strcmp(status, "pre-switchover") && !d->send.ending)
 		qemu_carry_finish(d);
 	for (size_t i = 0; i < ARRAY_SIZE(send_ends); i++) {

@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "base/hosts.h"
 #include "base/loop.h"
+#include "base/vec.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -53,7 +54,13 @@ struct stream_out *stream_out_open(struct loop *loop, const struct hosts *hosts,
 				   stream_out_fn *fn, void *ctx);
 void stream_out_close(struct stream_out *s); /* no callback any more; accepts NULL */
 
-/* Shuts down the connections, also half-made ones, that a process has to the ports of targets. */
-void stream_cut(int pid, int pidfd);
+/* Copies of the connections, also half-made ones, that a process has to the ports of targets. Zero-initialised is empty. */
+typedef VEC(int) stream_held;
+/* Adds those that it has now. Each fails by itself after STREAM_SILENT_MS without progress, also when no agent holds it any more. */
+void stream_hold(stream_held *held, int pid, int pidfd);
+#define STREAM_SILENT_MS 30000
+void stream_let_go(stream_held *held);
+/* Shuts down the held ones and all that it has now, and lets go of them. */
+void stream_cut(stream_held *held, int pid, int pidfd);
 
 #endif

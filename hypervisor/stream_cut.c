@@ -1,10 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Ends a migration's connections from outside. QEMU cannot cancel one that is still being made, or is
- * in its TLS handshake, and would wait minutes for a target that has fallen silent. */
+ * in its TLS handshake, and would wait minutes for a target that has fallen silent. QEMU 7.2 also
+ * closes a stream whose peer has ended while its own thread is still blocked in writing there: then
+ * only a copy that was taken before can wake that thread. */
 #include "stream.h"
 
 #include <dirent.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/pidfd.h>
@@ -24,8 +27,9 @@ static bool leads_to_target(int fd)
 }
 
 /* Only sockets are taken: closing a file may wait for its server. */
-void stream_cut(int pid, int pidfd)
+void stream_hold(stream_held *held, int pid, int pidfd)
 {
+	const int silent_ms = STREAM_SILENT_MS;
 	char path[32], kind;
 	DIR *all;
 
@@ -38,10 +42,27 @@ void stream_cut(int pid, int pidfd)
 
 		if (fd < 0)
 			continue;
-		if (leads_to_target(fd))
-			shutdown(fd, SHUT_RDWR);
-		close(fd);
+		if (leads_to_target(fd) && setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &silent_ms,
+						      sizeof(silent_ms)) == 0)
+			vec_push(held, fd);
+		else
+			close(fd);
 	}
 	if (all)
 		closedir(all);
+}
+
+void stream_let_go(stream_held *held)
+{
+	for (size_t i = 0; i < held->n; i++)
+		close(held->v[i]);
+	vec_free(held);
+}
+
+void stream_cut(stream_held *held, int pid, int pidfd)
+{
+	stream_hold(held, pid, pidfd);
+	for (size_t i = 0; i < held->n; i++)
+		shutdown(held->v[i], SHUT_RDWR);
+	stream_let_go(held);
 }

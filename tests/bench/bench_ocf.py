@@ -42,6 +42,10 @@ class WithLibvirt(Pacemaker):
     """Each node runs libvirtd too, with settings of its own. It listens in the lab's network only."""
 
     def start_on(self, node: Node) -> None:
+        self.start_libvirt(node)
+        super().start_on(node)
+
+    def start_libvirt(self, node: Node) -> None:
         hosts = "".join(f"{each.address} {each.name}\n" for each in self.lab.nodes)
         node.shell(f"""set -e
 mount -n -t tmpfs lab /etc/libvirt && cd /etc/libvirt
@@ -57,13 +61,16 @@ printf '%s\\n' 'user="root"' 'group="root"' 'security_driver="none"' dynamic_own
 """)
         node.start("libvirtd.out", "libvirtd", "--listen")
         wait_for(lambda: node.exec("virsh", "capabilities", check=False).returncode == 0, 60, f"{node.name}: no libvirtd", 0.2)
-        super().start_on(node)
 
-    def add_peer(self) -> None:
-        """The same guest under VirtualDomain."""
+    def write_peer(self) -> None:
+        """The same guest for libvirt."""
         number = self.cluster.numbers["peer"] = len(self.cluster.numbers) + 1
         (self.lab.folder / "srv/peer.raw").write_bytes(bytes(1 << 20))
         (self.lab.folder / "srv/peer.xml").write_text(DOMAIN.format(guest=self.lab.build / "guest", cmdline=guest_cmdline("peer", number)))
+
+    def add_peer(self) -> None:
+        """That guest under VirtualDomain."""
+        self.write_peer()
         self.create(primitive("peer", "ocf:heartbeat:VirtualDomain", PEER, {"allow-migrate": "true"}, OPERATIONS))
 
 

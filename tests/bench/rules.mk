@@ -59,3 +59,10 @@ bench-policy: $(B)/bin/domus-bench-policy
 bench-scale:
 	+@$(MAKE) --no-print-directory all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_scale.py
+
+BENCHES += bench-keep
+.PHONY: bench-keep
+bench-keep:
+	@packaging/deps.sh install ocf
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@set -e; for part in tests/bench/keep_*.py; do BUILD=$(abspath $(B)) $(PYTHON) $$part; done

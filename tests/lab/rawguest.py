@@ -35,7 +35,7 @@ class RawGuest:
         end_process(self.pid, signal.SIGKILL, 10)
 
 
-def web_guest(node: Node, uuid: str, name: str, number: int, disk: str) -> RawGuest:
+def web_guest(node: Node, uuid: str, name: str, number: int, disk: str, *more: str) -> RawGuest:
     """The test guest on a tap of the node's bridge, with a raw file as its disk."""
     tap = f"tap{number}"
     if node.exec("ip", "link", "show", tap, check=False).returncode != 0:
@@ -48,4 +48,4 @@ def web_guest(node: Node, uuid: str, name: str, number: int, disk: str) -> RawGu
                     "-device", "virtio-blk-pci,drive=d",
                     "-netdev", f"tap,id=n,ifname={tap},script=no,downscript=no",
                     "-device", f"virtio-net-pci,netdev=n,romfile=,mac=52:54:00:0d:00:{number:02x}",
-                    "-device", "pvpanic", "-action", "panic=pause", paused=False)
+                    "-device", "pvpanic", "-action", "panic=pause", *more, paused=False)
