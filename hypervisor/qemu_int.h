@@ -69,7 +69,7 @@ struct qemu_send {
 	int64_t deadline_us;
 	uint32_t downtime_ms; /* the limit now in force */
 	unsigned int passes;
-	unsigned int settle_tries, figures_tries;
+	unsigned int settle_tries, figures_tries, yanks;
 	bool paused_before;     /* by a person: then a failure leaves it paused */
 	bool ending;            /* QEMU has said completed, failed or cancelled */
 	enum domain_state over; /* how the guest ended itself meanwhile, maybe too late for a cancel; 0: it did not */

@@ -18,6 +18,7 @@
 /* QEMU writes the last pass with its main lock held: a silent peer then makes it deaf, but for the
  * monitor's own thread, where yank cuts the socket. */
 #define YANK_AFTER_US    (300 * US_PER_MS)
+#define YANKS_MAX        35 /* one a second: longer than STREAM_SILENT_MS */
 #define SETTLE_US        (20 * US_PER_MS)
 #define SETTLE_TRIES_MAX 100
 /* It says "completed" a moment before it has reckoned its figures. */
@@ -106,6 +107,17 @@ static void poll_progress(void *ctx)
 		env_timer(&d->q->env, &d->send.poll, PROGRESS_US, poll_progress, d);
 }
 
+static void end_unsent(struct domain *d, const char *why);
+
+/* Its streams are cut, so it cannot complete. A guest that runs must not be ended because a thread of QEMU hangs. */
+static void end_if_running(void *ctx, const struct err *err, const struct json_t *data)
+{
+	struct domain *d = ctx;
+
+	if (!err->code && d->info.state == DOMAIN_SENDING && !d->send.ending && !strcmp(qmp_str(data, "status"), "running"))
+		end_unsent(d, "QEMU does not end the migration");
+}
+
 static void yank(void *ctx)
 {
 	struct domain *d = ctx;
@@ -116,6 +128,8 @@ static void yank(void *ctx)
 	if (d->qmp)
 		qmp_conn_call_oob(d->qmp, "yank", "{\"instances\":[{\"type\":\"migration\"}]}",
 				  qmp_ignore, NULL);
+	if (d->qmp && ++d->send.yanks > YANKS_MAX)
+		qmp_conn_call(d->qmp, "query-status", NULL, end_if_running, d);
 	env_timer(&d->q->env, &d->send.cancel, US_PER_S, yank, d);
 }
 

@@ -83,6 +83,10 @@ static int check_storage(const struct ends *e, bool with_disks, struct err *ret_
 
 static int check_ends(const struct ends *e, const struct command *c, struct err *ret_err)
 {
+	if (c->streams > 1 && !c->plain)
+		return err_set(ret_err, -EINVAL,
+			       "several streams need --plain: if an encrypted one breaks, QEMU "
+			       "cannot migrate that guest any more");
 	if (e->m->level < 6 || !e->from || !e->to || e->from == e->to)
 		return 0;
 	if (!c->ok && (check_hypervisor(e, ret_err) < 0 || check_processor(e, ret_err) < 0))

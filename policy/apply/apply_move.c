@@ -19,6 +19,7 @@
  * the target.
  */
 
+/* Not with TLS: when a handshake breaks, QEMU 7.2 can never migrate that guest again. */
 #define BUSY_STREAMS 4
 
 static const char *target_name(const struct model *m, const struct guest *g)
@@ -244,14 +245,14 @@ void move_sent(struct model *m, struct guest *g, const struct operation *op,
 static void try_harder(struct model *m, struct guest *g, const char *why)
 {
 	g->manner.brakes = true;
-	g->manner.streams = g->manner.streams ?: BUSY_STREAMS;
+	g->manner.streams = g->manner.streams ?: g->manner.plain ? BUSY_STREAMS : 1;
 	g->move.phase = MOVE_PREPARING;
 	g->move.target.epoch = m->index;
 	g->move.deadline_us = m->time_us + ha_conf_default.move_deadline_us;
 	g->move.loaded = false;
 	g->move.failed[0] = '\0';
 	operation_order(m, g, OP_PREPARE_IN, &g->move.target);
-	guest_note(m, g, SAY(why, "; the migration begins anew with ", NUM(g->manner.streams), " streams, and may slow the guest down"));
+	guest_note(m, g, SAY(why, "; the migration begins anew", g->manner.streams > 1 ? " with several streams" : "", ", and may slow the guest down"));
 }
 
 /* Its executor has seen the guest run again before it reported. */

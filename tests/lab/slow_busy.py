@@ -12,6 +12,6 @@ def test_a_busy_guest_is_slowed_down(cluster: Cluster) -> None:
     guest = Shell(cluster, "busy").create(memory_mib=192)
     boot, mark = guest.boot(), cluster.mark()
     guest("yes | head -c 1048576 >/one; (while :; do for i in $(seq 40); do cat /one 1<>/f$i; done; done) >/dev/null 2>&1 &")
-    cluster.ask("guest", "migrate", "busy", "n2", "--bandwidth", "20M", timeout=600)
-    assert any("begins anew with 4 streams" in event for event in cluster.events(mark))
+    cluster.ask("guest", "migrate", "busy", "n2", "--bandwidth", "20M", "--plain", timeout=600)
+    assert any("begins anew with several streams" in event for event in cluster.events(mark))
     assert guest.boot() == boot

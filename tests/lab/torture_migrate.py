@@ -101,7 +101,7 @@ class Torture:
     def round(self, number: int) -> None:
         name = self.random.choice(list(self.last))
         fault = self.random.choices(list(FAULTS), list(FAULTS.values()))[0] if number >= 4 else "none"
-        words = self.random.choice([[], [], [], ["--plain"], ["--streams", "2"]])
+        words = self.random.choice([[], [], [], ["--plain"], ["--plain", "--streams", "2"]])
         source = self.cluster.node(self.cluster.guest(name)["node"])
         target = self.random.choice(self.cluster.others(source.name))
         what, mark = f"round {number}: {name} from {source.name} to {target.name} {words}, {fault}", self.cluster.mark()
