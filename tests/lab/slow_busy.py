@@ -8,10 +8,10 @@ from shellkit import Shell
 
 
 def test_a_busy_guest_is_slowed_down(cluster: Cluster) -> None:
-    """It rewrites 40 MiB without end, and 20 MiB can be sent in the longest downtime."""
+    """It rewrites 12 MiB without end, and 8 MiB can be sent in the longest downtime."""
     guest = Shell(cluster, "busy").create(memory_mib=192)
     boot, mark = guest.boot(), cluster.mark()
-    guest("yes | head -c 1048576 >/one; (while :; do for i in $(seq 40); do cat /one 1<>/f$i; done; done) >/dev/null 2>&1 &")
-    cluster.ask("guest", "migrate", "busy", "n2", "--bandwidth", "20M", "--plain", timeout=600)
+    guest("yes $(seq 999) | dd of=/one bs=1M count=12 iflag=fullblock; (while :; do dd if=/one of=/dev/null bs=12M; done) >/dev/null 2>&1 &")
+    cluster.ask("guest", "migrate", "busy", "n2", "--bandwidth", "8M", "--plain", timeout=600)
     assert any("begins anew with several streams" in event for event in cluster.events(mark))
     assert guest.boot() == boot

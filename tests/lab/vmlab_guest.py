@@ -122,6 +122,9 @@ def test_plugged_volumes_and_vlans(cluster: list[Machine]) -> None:
     for machine in cluster:
         machine.sh("ip link set br0 type bridge vlan_filtering 1")
     run_guest(cluster, "plug1", 9, "8M")
+    shown = domus(first, "guest show plug1")
+    cgroup = f"/sys/fs/cgroup/domus-guests/{shown['uuid']}.guest"
+    assert first.sh(f"cat {cgroup}/cpu.weight {cgroup}/cgroup.procs").split() == ["100", str(shown["domain"]["pid"])]
     domus(first, "guest disk add plug1 8M")
     domus(first, "guest nic add plug1 br0 vlan=8")
     domus(first, "guest pause plug1")
@@ -129,7 +132,7 @@ def test_plugged_volumes_and_vlans(cluster: list[Machine]) -> None:
     assert not active(first, "plug1+paused")
     domus(first, "guest resume plug1")
     migrate(cluster, "plug1", 9)
-    assert active(second, "plug1--disk1")
+    assert active(second, "plug1--disk1") and first.run(f"test -e {cgroup}").status
     domus(first, "guest disk remove plug1 disk1")
     assert not active(second, "plug1--disk1")
     domus(first, "guest nic set plug1 net0 vlan=7")

@@ -33,7 +33,8 @@ def domus(machine: Machine, words: str) -> dict | list:
 
 def start_agent(machine: Machine) -> None:
     """The agent, in the background; its log goes to /run."""
-    machine.start("exec /opt/domus-agentd </dev/null >>/run/agent.log 2>&1")
+    machine.start("mountpoint -q /sys/fs/cgroup || mount -t cgroup2 none /sys/fs/cgroup\n"
+                  "exec /opt/domus-agentd --cgroup /sys/fs/cgroup/domus-guests </dev/null >>/run/agent.log 2>&1")
 
 
 def form(machines: list[Machine], guests: bool = False) -> list[Machine]:

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Orders that could not do what they seem to: the API refuses them, and names the next step. */
 #include "api_kit.h"
+#include "policy/offer.h"
 
 /* Each order that gives a volume its name. A folder takes the same names. */
 static void test_names_of_lvm(void **state)
@@ -52,11 +53,38 @@ static void test_start_elsewhere(void **state)
 	order_ends(f, 0, "", 11);
 }
 
+static void test_nodes_that_differ(void **state)
+{
+	static const char *const rows[][2] = {
+		{ "qemu:7.2 accel:kvm cpu:EPYC", "QEMU 10.0, and n2 the older 7.2" },
+		{ "qemu:10.0 accel:tcg cpu:EPYC", "with kvm, and n2 with tcg" },
+		{ "qemu:10.1 accel:kvm", "n2 lacks cpu:EPYC" },
+	};
+	struct fixture *f = *state;
+	struct model *m = f->engine.model;
+
+	m->level = 6;
+	add_guest(m, "web1", 1);
+	free(model_guest(m, "web1")->spec);
+	model_guest(m, "web1")->spec =
+		mem_strdup("{\"name\":\"web1\",\"memory_mib\":64,\"cpu\":\"host\"}");
+	offer_add(&model_node(m, 1)->offers, "qemu:10.0 accel:kvm cpu:EPYC");
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		vec_clear(&model_node(m, 2)->offers);
+		offer_add(&model_node(m, 2)->offers, rows[i][0]);
+		request(f, "guest.migrate", "{\"name\":\"web1\",\"to\":\"n2\"}");
+		assert_refused(f, REPLY_REFUSED, rows[i][1]);
+	}
+	request(f, "guest.migrate", "{\"name\":\"web1\",\"to\":\"n2\",\"force\":true}");
+	order_ends(f, 0, "", 11);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_API(test_names_of_lvm),
 		WITH_API(test_start_elsewhere),
+		WITH_API(test_nodes_that_differ),
 		WITH_API(test_fact_like_a_key),
 	};
 

@@ -70,6 +70,82 @@ static void test_own_disk(void **state)
 	arena_free(a);
 }
 
+static int say_spare(struct arena *a, enum command_kind kind, uint64_t epoch)
+{
+	return arena_apply(
+		a, &(struct command){ .kind = kind, .pool = "p", .name = "v", .epoch = epoch });
+}
+
+/* web1 is on its way to n2 with its disk. Returns the migration's epoch. */
+static uint64_t begin_to_carry(struct arena *a)
+{
+	struct command order = {
+		.kind = CMD_GUEST_MIGRATE, .name = "web1", .node = 2, .with_disks = true
+	};
+	uint64_t epoch;
+
+	a->m->level = 6;
+	assert_int_equal(arena_apply(a, &order), 0);
+	arena_decide(a);
+	epoch = arena_guest(a, "web1")->move.target.epoch;
+	assert_int_equal(say_spare(a, CMD_SPARE_CLAIM, epoch - 1), -ESTALE);
+	assert_int_equal(say_spare(a, CMD_SPARE_CLAIM, epoch), 0);
+	assert_int_equal(say_spare(a, CMD_SPARE_GONE, epoch), -ESTALE);
+	return epoch;
+}
+
+static void test_disk_goes_along(void **state)
+{
+	struct arena *a = begin((uint32_t[]){ 11, 12, 13 });
+	uint64_t epoch = begin_to_carry(a);
+
+	(void)state;
+	assert_int_equal(disk(a)->site, 11);
+	arena_migrate(a, "web1");
+	assert_true(disk(a)->site == 12 && disk(a)->spare.site == 11 && disk(a)->spare.node == 1);
+	assert_int_equal(say_spare(a, CMD_SPARE_GONE, epoch), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_MIGRATE, "web1", 1), -ENOSPC);
+	arena_free(a);
+}
+
+/* Not even after a person has said that any node may try. */
+static void test_half_a_copy_starts_nothing(void **state)
+{
+	struct arena *a = begin((uint32_t[]){ 11, 12, 13 });
+
+	(void)state;
+	begin_to_carry(a);
+	lose_n1(a);
+	arena_is(a, "web1", GUEST_RECOVERING, 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_CLEAR, "web1", 0), 0);
+	assert_true(!sites_reach(a->m, disk(a), 2) && sites_reach(a->m, disk(a), 3));
+	arena_free(a);
+}
+
+/* The second try for a busy guest is the last, and has a process and a file of its own. */
+static void test_too_busy(void **state)
+{
+	struct arena *a = begin((uint32_t[]){ 11, 12, 13 });
+	const struct guest *g = arena_guest(a, "web1");
+	uint64_t epoch = begin_to_carry(a);
+
+	(void)state;
+	for (int rung = 0; rung < 2; rung++) {
+		struct command busy = { .kind = CMD_REPORT_DONE,
+					.too_busy = true,
+					.text = "too busy" };
+
+		assert_true(g->manner.brakes == rung && (g->move.target.epoch > epoch) == rung);
+		assert_int_equal(arena_done(a, "web1", OP_PREPARE_IN, NULL), 0);
+		busy.operation = g->operation;
+		assert_int_equal(arena_apply(a, &busy), 0);
+		assert_int_equal(say_spare(a, CMD_SPARE_GONE, epoch), rung ? -ESTALE : 0);
+	}
+	arena_is(a, "web1", GUEST_RUNNING, 1);
+	assert_int_equal(disk(a)->site, 11);
+	arena_free(a);
+}
+
 /* n1 has only the empty folder that the share should be mounted on. */
 static void test_not_mounted(void **state)
 {
@@ -126,8 +202,13 @@ static void test_old_volume(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_own_disk),          cmocka_unit_test(test_not_mounted),
-		cmocka_unit_test(test_owner_loses_mount), cmocka_unit_test(test_marked_anew),
+		cmocka_unit_test(test_own_disk),
+		cmocka_unit_test(test_disk_goes_along),
+		cmocka_unit_test(test_half_a_copy_starts_nothing),
+		cmocka_unit_test(test_too_busy),
+		cmocka_unit_test(test_not_mounted),
+		cmocka_unit_test(test_owner_loses_mount),
+		cmocka_unit_test(test_marked_anew),
 		cmocka_unit_test(test_old_volume),
 	};
 
