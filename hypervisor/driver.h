@@ -11,6 +11,7 @@
 #include "base/hosts.h"
 #include "base/id.h"
 #include "base/table.h"
+#include "hypervisor/keeper.h"
 #include "hypervisor/spec.h"
 #include "hypervisor/visit.h"
 
@@ -214,6 +215,11 @@ struct driver_ops {
 
 	/* Gives up the copies that a snapshot makes: its @done comes soon, with -ECANCELED. Nothing happens when there are none, or none any more. */
 	void (*snapshot_stop)(void *drv, struct domain *d);
+
+	/* Starts a keeper (keeper.h); @d NULL: for a guest without a process. It is no step, and the caller keeps steps away. May be NULL. */
+	int (*keep)(void *drv, struct domain *d, const char *order, keeper_done_fn *done, void *ctx, struct keeper **ret, struct err *ret_err);
+	/* Its @done comes soon: with -ECANCELED, unless it has succeeded. */
+	void (*keep_stop)(struct keeper *k);
 
 	/* Devices of its disks may have grown: what fills is forgotten, and told anew. */
 	void (*grown)(void *drv, struct domain *d);

@@ -363,6 +363,7 @@ static void qemu_free(void *drv)
 	while (q->domains && map_count(q->domains) > 0)
 		qemu_domain_free(map_first(q->domains));
 	map_free(q->domains);
+	qemu_keepers_forget(q);
 	qemu_taps_forget(q);
 	if (q->cpu_probe)
 		q->children.ops->cancel(q->children.ctx, q->cpu_probe);
@@ -396,6 +397,8 @@ static const struct driver_ops qemu_ops = {
 	.resize = qemu_resize,
 	.snapshot = qemu_snapshot,
 	.snapshot_stop = qemu_snapshot_stop,
+	.keep = qemu_keep,
+	.keep_stop = qemu_keep_stop,
 	.grown = qemu_grown,
 	.adopt = qemu_adopt,
 	.note = qemu_note,

@@ -20,7 +20,6 @@
 
 #define PC_MACHINE "pc-i440fx-7.2"
 #define FIRST_PORT 0x1c /* behind all addresses that layout 1 gives away; eight ports share one */
-#define VARS_BYTES "540672" /* on a larger flash chip the firmware keeps nothing, and does not say so */
 
 static void add(struct qemu_argv *argv, const char *arg)
 {
@@ -242,6 +241,10 @@ static void put_sockets(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	add2(argv, "-mon", "chardev=agent,mode=control");
 	put_socket(a, argv, "guard", a->dir, QEMU_GUARD_SOCKET);
 	add2(argv, "-mon", "chardev=guard,mode=control");
+	if (a->layout >= 2) {
+		put_socket(a, argv, "keep", a->dir, QEMU_KEEP_SOCKET);
+		add2(argv, "-mon", "chardev=keep,mode=control");
+	}
 	put_socket(a, argv, "serial0", a->console_dir, QEMU_SERIAL_SOCKET);
 	add2(argv, "-serial", "chardev:serial0");
 }
@@ -318,7 +321,7 @@ static void put_uefi(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	     a->spec->secure_boot ? ".secboot" : "");
 	qemu_volume_parts(a, &a->spec->uefi_vars, &parts);
 	add_parts(argv, &parts);
-	addf(argv, "-blockdev", "driver=raw,node-name=uefi-vars,file=disk%d,size=" VARS_BYTES, SPEC_SLOT_VARS);
+	addf(argv, "-blockdev", "driver=raw,node-name=uefi-vars,file=disk%d,size=" QEMU_VARS_BYTES, SPEC_SLOT_VARS);
 	add2(argv, "-machine", "pflash0=uefi-code,pflash1=uefi-vars");
 	if (a->spec->secure_boot) {
 		add2(argv, "-machine", "smm=on");

@@ -39,12 +39,14 @@ void qemu_argv_free(struct qemu_argv *argv);
 const char *qemu_cpu(const struct qemu_argv_args *a);
 
 #define QEMU_OVMF  "/usr/share/OVMF/"
+#define QEMU_VARS_BYTES "540672" /* on a larger flash chip the firmware keeps nothing, and does not say so */
 #define QEMU_SWTPM "/usr/bin/swtpm"
 
 /* What a guest's files are called: DIR/UUID.SUFFIX, with DIR by kind. On the heap. */
 char *qemu_path(const char *dir, const struct id *uuid, const char *suffix);
 #define QEMU_AGENT_SOCKET  "agent.qmp" /* the agent's monitor */
 #define QEMU_GUARD_SOCKET  "guard.qmp" /* one for whoever checks from outside */
+#define QEMU_KEEP_SOCKET   "keep.qmp"  /* one for keepers, since layout 2 */
 #define QEMU_SERIAL_SOCKET "serial"
 #define QEMU_VNC_SOCKET    "vnc"
 #define QEMU_PORT_SOCKET   "port" /* the host's end of the guest's port */

@@ -34,6 +34,7 @@ struct qemu {
 	struct accel_probe *probe;
 	struct map *domains; /* uuid text -> struct domain */
 	VEC(struct qemu_leaving *) leaving;
+	VEC(struct keeper *) keepers;
 	struct env_timer *adopt_timer;
 	struct stream_key key;
 	struct child *cpu_probe;
@@ -233,6 +234,11 @@ extern const char qemu_unwire_script[]; /* $1: one of the guest's taps */
 int qemu_state_argv(struct domain *d, const struct domain_args *args, struct err *ret_err); /* fills d->before */
 int qemu_state_prepare(struct domain *d, child_done_fn *done, struct err *ret_err); /* runs it as d->child; @done gets @d */
 bool qemu_tpm_end(const struct domain *d); /* kills the guest's swtpm; true once there is none */
+
+/* qemu_keep.c */
+int qemu_keep(void *drv, struct domain *d, const char *order, keeper_done_fn *done, void *ctx, struct keeper **ret, struct err *ret_err);
+void qemu_keep_stop(struct keeper *k);
+void qemu_keepers_forget(struct qemu *q); /* they clear up by themselves */
 
 /* qemu_offers.c */
 bool qemu_offers(void *drv, struct buf *out);

@@ -191,7 +191,7 @@ void qemu_record_remove(const char *dir, const struct id *uuid)
 {
 	static const char *const suffixes[] = {
 		QEMU_RECORD,	   QEMU_RECORD ".new", QEMU_AGENT_SOCKET,
-		QEMU_GUARD_SOCKET, QEMU_PORT_SOCKET,   QEMU_PIDFILE,
+		QEMU_GUARD_SOCKET, QEMU_KEEP_SOCKET, QEMU_PORT_SOCKET,   QEMU_PIDFILE,
 		QEMU_TPM_SOCKET,   QEMU_TPM_PIDFILE,
 	};
 

@@ -76,6 +76,9 @@ static const struct field command_rows[] = {
 	ROW(40, U32, command, mib_per_s, .since = 6),
 	ROW(41, U32, command, streams, .since = 6),
 	ROW(45, BOOL, command, medium, .since = 6),
+	ROW(60, U32, command, daily, .since = 6),
+	ROW(61, U32, command, weekly, .since = 6),
+	ROW(62, U32, command, monthly, .since = 6),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

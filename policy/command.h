@@ -77,6 +77,7 @@ struct command {
 	bool with_disks, plain, too_busy;	/* of migrations; since level 6, as the next two */
 	uint32_t mib_per_s, streams;
 	bool freezes;			/* CMD_VOLUME_CLONE; since level 6 */
+	uint32_t daily, weekly, monthly;	/* CMD_BACKUP_SCHEDULE; since level 6 */
 	char *policy;			/* CMD_POLICY_SET: owned */
 };
 

@@ -193,3 +193,16 @@ COMMAND(SPARE_CLAIM, spare_claim, "spare-claim", 6, "pool name epoch")
 COMMAND(SPARE_GONE, spare_gone, "spare-gone", 6, "pool name epoch")
 /* people; the stopped guest is being installed from its next start on; from: the ISO with its answers, or "" */
 COMMAND(GUEST_INSTALL, guest_install, "guest-install", 6, "name from")
+
+/* ---- backups and saved memory ---- */
+
+/* people; text: the place, or "" for the usual one; ok: a full one */
+COMMAND(BACKUP_CREATE, backup_create, "backup-create", 6, "name text ok")
+/* people; size: the minute of the day; no counts: no schedule */
+COMMAND(BACKUP_SCHEDULE, backup_schedule, "backup-schedule", 6,
+	"name text size daily weekly monthly")
+COMMAND(BACKUP_CANCEL, backup_cancel, "backup-cancel", 6, "name")
+/* executors; the schedule wants one, or a stopped guest's can begin */
+COMMAND(BACKUP_DUE, backup_due, "backup-due", 6, "name")
+/* executors; operation: the index of the wish; detail: the backup's id; text: why there is none */
+COMMAND(REPORT_BACKUP, report_backup, "report-backup", 6, "name node operation ok detail text")

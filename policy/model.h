@@ -199,6 +199,20 @@ struct guest_change {
 	char failed[MODEL_TEXT_MAX];	/* why the last change or reset was not made */
 };
 
+/* What the ledger knows of a guest's backups (policy/backup.h). The backups themselves are known only to their place. Since level 6. */
+struct backups {
+	char place[MODEL_PATH_MAX];	/* of the schedule; without one, of the last backup */
+	uint32_t daily, weekly, monthly;	/* so many are kept */
+	uint32_t minute;		/* of the day, in UTC */
+	int64_t due_us, retry_us;	/* @due_us 0: there is no schedule */
+	uint64_t wanted;		/* index of the wish that stands; 0: none */
+	char to[MODEL_PATH_MAX];	/* these three are of the last wish */
+	bool full, scheduled;
+	uint64_t fulfilled;		/* index of the wish that gave the backup @last */
+	char last[MODEL_NAME_MAX];
+	char failed[MODEL_TEXT_MAX];	/* where and why the last one failed */
+};
+
 struct guest {
 	char name[MODEL_NAME_MAX];
 	struct id uuid;
@@ -238,6 +252,7 @@ struct guest {
 	struct last_move last_move;
 	struct manner manner;
 	struct installation install;
+	struct backups *backups;	/* owned; NULL: none was ever wanted */
 	uint64_t operation;		/* the one under way for it, 0: none */
 	uint32_t wanted_node;		/* asked for by `migrate` or `start --on`; 0: any */
 	bool wants_move;		/* a person asked for a migration that has not begun */
@@ -485,6 +500,7 @@ enum op_kind {
 	OP_FENCE, OP_VOLUME_CREATE, OP_VOLUME_DELETE,
 	OP_VOLUME_RESIZE, OP_VOLUME_RENAME, OP_SNAPSHOT_CREATE, OP_SNAPSHOT_DELETE, OP_SNAPSHOT_REVERT, OP_IMAGE_EXPORT,
 	OP_CHANGE, OP_RESET,
+	OP_BACKUP,
 	OP_KIND_MAX,
 	OP_KIND_INVALID = -1
 };

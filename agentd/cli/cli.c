@@ -23,6 +23,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "guest", "the virtual machines", cli_guest_verbs },
 	{ "volume", "the guests' disks", cli_volume_verbs },
 	{ "snapshot", "what disks held at one moment", cli_snapshot_verbs },
+	{ "backup", "copies of guests in a folder", cli_backup_verbs },
 	{ "image", "disks as files from elsewhere, or for elsewhere", cli_image_verbs },
 	{ "pool", "where volumes are kept", cli_pool_verbs },
 	{ "fence", "how a lost node is switched off", cli_fence_verbs },

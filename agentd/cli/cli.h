@@ -69,6 +69,11 @@ enum cli_option {
 	OPT_BRIDGE,
 	OPT_UEFI,
 	OPT_TIMEOUT,
+	OPT_TO,
+	OPT_IN,
+	OPT_AS,
+	OPT_ONLY,
+	OPT_FULL,
 	OPT_ADOPT,
 	OPT_IMPORT,
 	OPT_NAME,
@@ -139,7 +144,7 @@ struct cli_noun {
 
 extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[],
 	cli_fence_verbs[], cli_pool_verbs[], cli_volume_verbs[], cli_snapshot_verbs[], cli_image_verbs[],
-	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[],
+	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[], cli_backup_verbs[],
 	cli_events_verbs[], cli_why_verbs[], cli_request_verbs[], cli_ledger_verbs[], cli_check_verbs[],
 	cli_plan_verbs[], cli_export_verbs[], cli_arm_verbs[], cli_disarm_verbs[], cli_policy_verbs[], cli_capacity_verbs[];
 extern const struct cli_noun cli_nouns[];	/* ends with a NULL name */

@@ -530,6 +530,25 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 *pool delete* _POOL_
 	Forgets a pool that no volume is in and no guest uses. Its folder is kept.
 
+# BACKUPS
+
+*domus-backup*(7) explains these.
+
+*backup create* _GUEST_ [*--to* _PLACE_] [*--full*], *backup cancel* _GUEST_
+	Copies a running or stopped guest into a folder of its node, or gives that up.
+
+*backup schedule* _GUEST_ _KEY_=_VALUE_...|*off* [*--to* _PLACE_]
+	Makes a backup each day. The keys are daily, weekly, monthly and at.
+
+*backup list* [_GUEST_] [*--in* _PLACE_], *backup show* _GUEST_ [_ID_] [*--in* _PLACE_]
+	Shows the backups, or one.
+
+*backup verify* _GUEST_ [_ID_] [*--in* _PLACE_], *backup delete* _GUEST_ _ID_ [*--in* _PLACE_]
+	Compares the checksums; deletes a full backup with the changes after it.
+
+*backup restore* _GUEST_ [_ID_] [*--in* _PLACE_] [*--as* _NEW_] [*--only* _DISK_] [*--pool* _POOL_]
+	Brings a guest or one disk back, on new volumes.
+
 # IMPORT
 
 *import pacemaker* _FILE_ [_FOLDER_]
@@ -638,4 +657,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-install*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands
+*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands

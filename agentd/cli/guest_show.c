@@ -94,6 +94,8 @@ static void show(struct cli *cli, const struct reply *r)
 	show_line(cli, "uuid", cli_str(g, "uuid"));
 	machine_show(cli, g);
 	show_volumes(cli, json_object_get(g, "volumes"));
+	if (json_object_get(g, "backups"))
+		show_line(cli, "backup", cli_str(json_object_get(g, "backups"), "last"));
 	show_domain(cli, json_object_get(g, "domain"));
 	show_last_move(cli, json_object_get(g, "last_move"), r->now_us);
 	show_failures(cli, json_object_get(g, "failures"), r->now_us);

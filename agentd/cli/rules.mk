@@ -4,7 +4,7 @@ cli.dir := agentd/cli
 cli.may := base policy hypervisor proto outline client
 cli.pkg := jansson libcrypto
 cli.adapters := %
-cli.may += install
+cli.may += install shelf
 cli.units := ovf cli_text cli_args cli_manual cli_show cli_follow cli_ledger cli_plan cli_files cli_policy cli_json plans export_file
 
 PROGRAMS += domus

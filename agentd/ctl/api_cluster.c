@@ -190,6 +190,7 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 			silent_alarm(api, s.ledger.silent[i], j);
 	while ((n = map_next(engine_model(api->engine)->nodes, &it)))
 		fence_alarm(api, &s, n, j);
+	api_backup_alarms(api, j);
 	pool_alarms(engine_model(api->engine), j);
 	jsonw_array_end(j);
 }

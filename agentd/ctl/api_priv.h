@@ -71,6 +71,10 @@ void api_id_json(struct jsonw *j, const char *key, const struct id *id);
 /* The key and its object. */
 void api_facts_json(struct jsonw *j, const facts *list);
 
+/* The key "backups", if any was ever wanted. */
+void api_backups_json(struct jsonw *j, const struct guest *g);
+void api_backup_alarms(struct api *api, struct jsonw *j);
+
 /* The lists that `status` has in it too. */
 void api_alarms_json(struct api *api, struct jsonw *j);
 void api_nodes_json(struct api *api, struct jsonw *j);

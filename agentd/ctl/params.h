@@ -24,6 +24,8 @@ struct params {
 	char resource[PARAMS_NAME_MAX], address[64];
 	uint64_t downtime_ms;
 	char backend[16];
+	uint64_t daily, weekly, monthly;
+	bool full;
 	char keys[96];
 	bool usage;
 	char path[1024], verified_off[1024];

@@ -15,6 +15,7 @@ static void (*const steps[OP_KIND_MAX])(struct job *) = {
 	[OP_PAUSE] = step_pause,
 	[OP_RESUME] = step_resume,
 	[OP_CHANGE] = step_change,
+	[OP_BACKUP] = step_backup,
 	[OP_RESET] = step_reset,
 	[OP_PREPARE_IN] = step_prepare_in,
 	[OP_SEND] = step_send,
@@ -123,6 +124,8 @@ void job_step(struct job *j)
 	if (j->op.guest[0] && (has_leaving(j) || volumes_leave(j->x, j->op.guest)))
 		return;
 	if (j->op.guest[0] && !strcmp(j->op.guest, j->x->mending) && j->op.kind != OP_KILL)
+		return;
+	if (backup_gives_way(j->x, j->op.guest) && j->op.kind != OP_KILL)
 		return;
 	steps[j->op.kind](j);
 }
@@ -326,6 +329,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	begin_ordered(x);
 	local_reconcile(x);
 	locks_follow(x);
+	backups_follow(x);
 	step_all(x);
 	space_watch(x);
 	watch_pools(x);
@@ -370,6 +374,7 @@ struct exec *exec_new(const struct exec_conf *conf)
 	x->conf = *conf;
 	x->locals = map_new(local_free);
 	x->jobs = map_new(NULL);
+	x->backups = map_new(free);
 	x->ended = map_new(free);
 	x->taken_down = map_new(free);
 	x->confirmed = map_new(free);
@@ -404,6 +409,8 @@ void exec_free(struct exec *x)
 	room_free(x);
 	map_free(x->locks);
 	map_free(x->markings);
+	env_cancel(&x->conf.env, &x->backups_timer);
+	map_free(x->backups);
 	map_free(x->jobs);
 	map_free(x->locals);
 	map_free(x->ended);

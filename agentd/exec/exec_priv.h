@@ -119,6 +119,8 @@ struct exec {
 	struct map *taken_down;		/* guest -> uint64_t *: epoch of a process that ended by that */
 	struct map *ended;		/* guest -> uint64_t *: epoch whose end was reported */
 	char mending[MODEL_NAME_MAX];	/* the guest whose ejected devices are being plugged in; its jobs wait */
+	struct map *backups;		/* guest -> struct backup_run */
+	struct env_timer *backups_timer;
 	struct env_timer *offers_timer;
 	int64_t offers_wait_us;
 	char own_key[STREAM_KEY_SIZE];	/* as the driver offers it */
@@ -264,6 +266,13 @@ void carry_sweep(struct exec *x);				/* removes this node's spare files that no 
 /* op_move.c: false while the ledger lacks the key of one end. */
 #define KEY_US (20 * US_PER_MS)
 bool move_way(const struct exec *x, const struct guest *g, struct stream_way *ret);
+
+/* backups.c, backup_order.c */
+void backups_follow(struct exec *x);
+bool backup_gives_way(struct exec *x, const char *guest);	/* true: its backup is still ending */
+void step_backup(struct job *j);
+/* @paths: of a stopped guest's volumes; else NULL. */
+void backup_order(const struct model *m, const struct guest *g, const struct guest_spec *spec, char *const *paths, struct buf *out);
 
 /* offers.c */
 void offers_watch(struct exec *x);		/* from now on, if it does not yet */

@@ -203,6 +203,16 @@ METHOD(GUEST_SEND_KEY, guest_send_key, "guest.send-key", OPERATE,
 METHOD(GUEST_SCREENSHOT, guest_screenshot, "guest.screenshot", OPERATE,
        "{png}, in hex; only on the guest's node", NEEDS(NAME, name))
 
+METHOD(BACKUP_CREATE, backup_create, "backup.create", ROOT,
+       "path: the place. GUEST's key backups tells the outcome: see domus-backup(7)",
+       NEEDS(NAME, name), MAY(TEXT, path), MAY(BOOL, full))
+METHOD(BACKUP_SCHEDULE, backup_schedule, "backup.schedule", ROOT,
+       "a backup each day at that minute of UTC, and how many are kept; none: no schedule",
+       NEEDS(NAME, name), MAY(TEXT, path), MAY_NUMBER(daily, 0, 1000), MAY_NUMBER(weekly, 0, 1000),
+       MAY_NUMBER(monthly, 0, 1000), MAY_NUMBER_AS("minute", at, 0, 1439))
+METHOD(BACKUP_CANCEL, backup_cancel, "backup.cancel", OPERATE,
+       "gives up a backup that is under way or has failed", NEEDS(NAME, name))
+
 METHOD(RESOURCE_DEFINE, resource_define, "resource.define", ROOT,
        "as guest.define, for a resource of Pacemaker; a text that has defined the guest before is "
        "ignored",

@@ -14,7 +14,7 @@ from clusterkit import Cluster
 from guest import kernel
 from labkit import LabError, domus, guest_spec, wait_for
 
-MODULES = kernel.MODULES + ("virtio_balloon", "virtio_scsi", "ata_piix", "sd_mod", "sr_mod", "efivarfs")
+MODULES = kernel.MODULES + ("virtio_balloon", "virtio_console", "virtio_scsi", "ata_piix", "sd_mod", "sr_mod", "efivarfs")
 INIT = b"""#!/bin/busybox sh
 /bin/busybox --install -s /bin
 mount -t devtmpfs none /dev; mount -t proc none /proc; mount -t sysfs none /sys

@@ -33,6 +33,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "guest list": ("", set()),
     "guest show": ("web1", set()),
     "guest export": ("web1 --format libvirt", set()),
+    "backup list": ("", set()),
     "volume list": ("", set()),
     "volume show": ("web1", set()),
     "snapshot list": ("web1", set()),
@@ -75,6 +76,7 @@ CHANGES = {
     "guest vnc", "guest screenshot", "guest send-key", "guest top",
     # test_machine.py tries these.
     *(f"guest {verb}" for verb in "fact disk nic media edit rename clone delete reboot reset".split()),
+    *(f"backup {verb}" for verb in "create cancel schedule show verify restore delete".split()),    # see test_backup.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.
     *(f"resource {verb}" for verb in "read probe end show define start stop migrate".split())}

@@ -35,7 +35,7 @@ static const char *const arguments[][2] = {
 	{ "ledger import", "x.json" },     { "ledger force", "--verified-off n1" },
 	{ "guest define", "guest.json" },  { "resource read", "guest.json" },
 	{ "resource end", "x 0 1" },       { "resource stop", "x x 1" },
-	{ "resource migrate", "x x 0 0" },
+	{ "resource migrate", "x x 0 0" }, { "backup schedule", "x daily=1" },
 };
 
 struct agent {
@@ -71,6 +71,7 @@ static int exchange(void *ctx, const char *request, size_t len, int timeout_ms,
 	buf_printf(&record,
 		   "{\"name\":\"x\",\"state\":\"%s\",\"node\":\"%s\",\"trust\":\"answers\","
 		   "\"spec\":{\"name\":\"x\",\"memory_mib\":64},\"index\":1,"
+		   "\"backups\":{\"fulfilled\":1},"
 		   "\"outcome\":\"applied\",\"proof\":{\"index\":9}}",
 		   a->state, a->node);
 	answer.text = buf_cstr(&record);
@@ -147,6 +148,8 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 		return;
 	if (!strcmp(buf_cstr(&line),
 		    "guest clone")) /* needs a name that no guest has: see test_machine.py */
+		return;
+	if (verb->options & OPT(IN) && verb->min) /* needs a backup: see test_backup.py */
 		return;
 	add_arguments(verb, &line);
 	buf_str(&line, verb->options & OPT(YES) ? " --json --yes" : " --json");

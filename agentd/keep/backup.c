@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * One backup from its beginning to its end. */
+#include "keep.h"
+
+#include "base/net_disk.h"
+#include "hypervisor/qemu_parts.h"
+#include "shelf/shelf.h"
+
+#include <time.h>
+
+static void begin_manifest(struct keep *k)
+{
+	json_auto_t *id = NULL;
+	struct timespec now;
+	char second[32];
+
+	clock_gettime(CLOCK_REALTIME, &now);
+	strftime(second, sizeof(second), "%Y%m%d-%H%M%S", gmtime(&now.tv_sec));
+	id = json_sprintf("%s-%03ld", second, now.tv_nsec / 1000000);
+	k->manifest = json_pack("{s:i, s:O, s:O, s:n, s:b, s:I}", "version", SHELF_VERSION, "id",
+				id, "full", id, "parent", "frozen", 0, "time_us",
+				(json_int_t)now.tv_sec * 1000000 + now.tv_nsec / 1000);
+	json_object_update(k->manifest, json_object_get(k->order, "manifest"));
+	json_object_set_new(k->manifest, "definition",
+			    json_loads(qmp_str(k->order, "definition"), 0, NULL));
+}
+
+static bool convert(struct keep *k, const json_t *disk)
+{
+	_cleanup_(buf_free) struct buf source = { 0 }, secret = { 0 };
+	struct net_disk net;
+
+	buf_printf(&source, "driver=%s,", qmp_str(disk, "format"));
+	if (net_disk_in(qmp_str(disk, "path"), &net)) {
+		net_disk_options(&net, "secret", &source);
+		net_disk_object(&net, "secret", &secret);
+	} else {
+		buf_str(&source, "file.filename=");
+		qemu_put_value(&source, qmp_str(disk, "path"));
+	}
+	return RUN(k, "qemu-img", "convert", "-O", "qcow2", "--image-opts", buf_cstr(&source),
+		   place_file(k, disk).text, secret.len ? "--object" : NULL, buf_cstr(&secret));
+}
+
+static bool copy_stopped(struct keep *k)
+{
+	bool good = keep_apart(k, place_prepare);
+
+	each_disk(disk, k)
+		good = good && convert(k, disk);
+	return good;
+}
+
+static bool copy_running(struct keep *k)
+{
+	bool good;
+
+	k->cleans = true;
+	if (!monitor_open(k) || !live_sweep(k))
+		return false;
+	k->cleans = false;
+	good = live_look(k) && keep_apart(k, place_prepare) && live_copy(k);
+	servers_cut(k);
+	k->cleans = true;
+	good = live_sweep(k) && good;
+	k->cleans = false;
+	return servers_end(k, good);
+}
+
+bool keep_backup(struct keep *k)
+{
+	bool runs = *qmp_str(k->order, "stem"), made, good;
+
+	begin_manifest(k);
+	if (!json_array_size(json_object_get(k->manifest, "disks")))
+		return keep_fail(k, "the guest has no disk of its own");
+	made = (runs ? copy_running(k) : copy_stopped(k)) && keep_apart(k, place_commit);
+	good = made && (!HAS(k->manifest, "scheduled") || keep_apart(k, place_prune));
+	k->cleans = true;
+	if (runs)
+		live_settle_bitmaps(k, made);
+	if (!made)
+		keep_apart(k, place_sweep);
+	if (good)
+		fputs(qmp_str(k->manifest, "id"), stdout);
+	return good;
+}

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus-keep: see hypervisor/keeper.h. The work is done in a session of its own, which outlives the
+ * agent long enough to thaw the guest. If the worker is killed, this process clears up instead. */
+#include "keep/keep.h"
+
+#include "hypervisor/qemu_argv.h"
+
+#include <signal.h>
+#include <sys/stat.h>
+#include <sys/wait.h>
+
+static int work(struct keep *k)
+{
+	setsid();
+	if (*qmp_str(k->order, "stem")) /* a QEMU of an earlier version has no home yet */
+		mkdir(FMT("%s" QEMU_HOME, qmp_str(k->order, "stem")), 0700);
+	if (keep_backup(k))
+		return 0;
+	fputs(k->err.text, stdout);
+	return 1;
+}
+
+static int watch(struct keep *k, pid_t worker)
+{
+	int status;
+
+	if (worker > 0 && waitpid(worker, &status, 0) == worker && WIFEXITED(status))
+		return WEXITSTATUS(status);
+	k->cleans = true;
+	if (*qmp_str(k->order, "stem") && monitor_open(k))
+		live_sweep(k);
+	return 1;
+}
+
+int main(int argc, char **argv)
+{
+	struct keep k = { .monitor = -1 };
+	pid_t worker;
+	int code;
+
+	if (argc != 2 || !(k.order = json_loadf(stdin, 0, NULL))) {
+		fputs("domus-keep is started by domus-agentd\n", stderr);
+		return 2;
+	}
+	json_object_set_new(k.order, "stem", json_string(argv[1]));
+	signal(SIGPIPE, SIG_IGN);
+	umask(077);
+	worker = fork();
+	code = worker ? watch(&k, worker) : work(&k);
+	json_decref(k.order);
+	json_decref(k.manifest);
+	qmp_reader_free(&k.reader);
+	return code;
+}

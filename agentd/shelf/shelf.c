@@ -1,0 +1,215 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Reading, checking and deleting the backups of one guest. */
+#include "shelf.h"
+
+#include "base/mem.h"
+#include "hypervisor/qmp.h"
+#include "hypervisor/spec.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <openssl/evp.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <time.h>
+#include <unistd.h>
+
+#define ID_LEN       19 /* 20261225-045611-123 */
+#define MANIFEST_MAX (256 * 1024)
+#define CHUNK        (1 << 20)
+#define UNSYNCED     (64 * CHUNK) /* so that the last fsync is short, and a slow place shows progress */
+
+static bool is_id(const char *name, const char *suffix)
+{
+	return strspn(name, "0123456789-") == ID_LEN && !strcmp(name + ID_LEN, suffix);
+}
+
+/* A parent is older than its child, so no chain is a loop. */
+static bool is_sound(const json_t *m, const char *id)
+{
+	const json_t *disks = json_object_get(m, "disks");
+
+	for (size_t i = 0; i < json_array_size(disks); i++)
+		if (!spec_name_ok(qmp_str(json_array_get(disks, i), "name")))
+			return false;
+	return qmp_u64(m, "version") == SHELF_VERSION && !strcmp(qmp_str(m, "id"), id) &&
+	       is_id(qmp_str(m, "full"), "") && strcmp(qmp_str(m, "parent"), id) < 0 &&
+	       qmp_object(m, "definition") && json_array_size(disks) &&
+	       json_array_size(disks) <= SPEC_VOLUMES_MAX;
+}
+
+static json_t *read_manifest(int shelf, const char *id)
+{
+	_cleanup_(mem_freep) char *text = mem_alloc0(MANIFEST_MAX);
+	json_auto_t *m = NULL;
+	char path[PATH_MAX];
+	int fd;
+
+	snprintf(path, sizeof(path), "%s/" SHELF_MANIFEST, id);
+	fd = openat(shelf, path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (fd >= 0 && read(fd, text, MANIFEST_MAX - 1) > 0)
+		m = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+	if (fd >= 0)
+		close(fd);
+	return is_sound(m, id) ? json_incref(m)
+			       : json_pack("{s:s, s:s, s:b}", "id", id, "full", id, "damaged", 1);
+}
+
+json_t *shelf_list(int shelf)
+{
+	struct dirent **all = NULL;
+	json_t *list = json_array();
+
+	for (int i = scandirat(shelf, ".", &all, NULL, alphasort); i-- > 0; free(all[i]))
+		if (is_id(all[i]->d_name, ""))
+			json_array_append_new(list, read_manifest(shelf, all[i]->d_name));
+	free(all);
+	return list;
+}
+
+json_t *shelf_find(const json_t *list, const char *key, const char *value)
+{
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (!strcmp(qmp_str(json_array_get(list, i), key), value))
+			return json_array_get(list, i);
+	return NULL;
+}
+
+static bool write_out(int fd, off_t at)
+{
+	return sync_file_range(fd, at, CHUNK, SYNC_FILE_RANGE_WRITE) == 0 &&
+	       (at < UNSYNCED ||
+		sync_file_range(fd, at - UNSYNCED, CHUNK, SYNC_FILE_RANGE_WAIT_BEFORE) == 0);
+}
+
+json_int_t shelf_sum(int shelf, const char *file, bool sync, char ret[static SHELF_SUM_SIZE],
+		     struct err *ret_err)
+{
+	_cleanup_(mem_freep) unsigned char *data = mem_alloc0(CHUNK);
+	int fd = openat(shelf, file, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	json_int_t at = 0;
+	EVP_MD_CTX *sum;
+	ssize_t n;
+
+	if (fd < 0)
+		return err_set(ret_err, -EIO, "%s: %s", file, strerror(errno));
+	sum = EVP_MD_CTX_new();
+	EVP_DigestInit(sum, EVP_sha256());
+	for (; (n = read(fd, data, CHUNK)) > 0 && (!sync || write_out(fd, at)); at += n)
+		EVP_DigestUpdate(sum, data, (size_t)n);
+	if (n || (sync && fsync(fd) < 0))
+		at = err_set(ret_err, -EIO, "%s: %s", file, strerror(errno));
+	EVP_DigestFinal(sum, data, NULL);
+	EVP_MD_CTX_free(sum);
+	for (size_t i = 0; i < SHELF_SUM_SIZE / 2; i++)
+		snprintf(ret + 2 * i, 3, "%02x", data[i]);
+	close(fd);
+	return at;
+}
+
+static int check_file(int shelf, const char *id, const json_t *disk, bool thorough,
+		      struct err *ret_err)
+{
+	char file[PATH_MAX], sum[SHELF_SUM_SIZE];
+	struct stat st;
+
+	snprintf(file, sizeof(file), "%s/%s.qcow2", id, qmp_str(disk, "name"));
+	if (fstatat(shelf, file, &st, AT_SYMLINK_NOFOLLOW) < 0 || !S_ISREG(st.st_mode) ||
+	    (uint64_t)st.st_size != qmp_u64(disk, "file_bytes"))
+		return err_set(ret_err, -EIO, "%s is missing, or has another size", file);
+	if (thorough && shelf_sum(shelf, file, false, sum, ret_err) < 0)
+		return -EIO;
+	if (thorough && strcmp(sum, qmp_str(disk, "sha256")))
+		return err_set(ret_err, -EIO, "%s is damaged: it has another SHA-256", file);
+	return 0;
+}
+
+int shelf_check(int shelf, const json_t *list, const json_t *backup, const char *disk,
+		bool thorough, struct err *ret_err)
+{
+	for (const char *id = qmp_str(backup, "id");; id = qmp_str(backup, "parent")) {
+		const json_t *part;
+
+		backup = shelf_find(list, "id", id);
+		part = shelf_find(json_object_get(backup, "disks"), "name", disk);
+		if (!part)
+			return err_set(ret_err, -EIO,
+				       "%s needs backup %s, which is missing or damaged", disk, id);
+		if (check_file(shelf, id, part, thorough, ret_err) < 0)
+			return -EIO;
+		if (!json_is_true(json_object_get(part, "changes")))
+			return 0;
+	}
+}
+
+static int remove_folder(int shelf, const char *name)
+{
+	DIR *dir = fdopendir(openat(shelf, name, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+
+	if (!dir)
+		return -1;
+	for (const struct dirent *e; (e = readdir(dir));)
+		unlinkat(dirfd(dir), e->d_name, 0);
+	closedir(dir);
+	return unlinkat(shelf, name, AT_REMOVEDIR);
+}
+
+void shelf_sweep(int shelf)
+{
+	struct dirent **all = NULL;
+
+	for (int i = scandirat(shelf, ".", &all, NULL, NULL); i-- > 0; free(all[i]))
+		if (is_id(all[i]->d_name, SHELF_PARTIAL))
+			remove_folder(shelf, all[i]->d_name);
+	free(all);
+}
+
+int shelf_delete(int shelf, const json_t *list, const char *full, struct err *ret_err)
+{
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const char *id = qmp_str(json_array_get(list, i), "id");
+		char partial[NAME_MAX];
+
+		snprintf(partial, sizeof(partial), "%s" SHELF_PARTIAL, id);
+		if (!strcmp(qmp_str(json_array_get(list, i), "full"), full) &&
+		    (renameat(shelf, id, shelf, partial) < 0 || remove_folder(shelf, partial) < 0))
+			return err_set(ret_err, -EIO, "cannot delete %s: %s", id, strerror(errno));
+	}
+	return 0;
+}
+
+/* A period is the time in which strftime gives one text for @format. The last backup of each counts. */
+static bool period_keeps(const json_t *list, const char *full, const char *uuid, const char *format,
+			 uint64_t count)
+{
+	char last[32] = "", period[32];
+
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const json_t *b = json_array_get(list, i);
+		time_t time = (time_t)(qmp_u64(b, "time_us") / 1000000);
+		bool stays = !json_is_true(json_object_get(b, "scheduled")) ||
+			     strcmp(qmp_str(qmp_object(b, "definition"), "uuid"), uuid);
+		struct tm tm;
+
+#pragma GCC diagnostic ignored "-Wformat-nonliteral"
+		strftime(period, sizeof(period), format, gmtime_r(&time, &tm));
+		if (!stays && count && strcmp(period, last)) {
+			STRCPY(last, period);
+			count--;
+			stays = true;
+		}
+		if (stays && !strcmp(qmp_str(b, "full"), full))
+			return true;
+	}
+	return false;
+}
+
+bool shelf_keeps(const json_t *list, const char *full, const json_t *keep)
+{
+	const char *uuid = qmp_str(keep, "uuid");
+
+	return period_keeps(list, full, uuid, "%F", qmp_u64(keep, "daily") ?: 1) ||
+	       period_keeps(list, full, uuid, "%G-%V", qmp_u64(keep, "weekly")) ||
+	       period_keeps(list, full, uuid, "%Y-%m", qmp_u64(keep, "monthly"));
+}

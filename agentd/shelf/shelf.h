@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A shelf is the folder PLACE/GUEST with one folder for each backup: see FILES in domus-backup(7).
+ * All calls block, so the agent makes none. @shelf is a descriptor of that folder. */
+#ifndef DOMUS_SHELF_SHELF_H
+#define DOMUS_SHELF_SHELF_H
+
+#include "base/err.h"
+
+#include <jansson.h>
+#include <stdbool.h>
+
+#define SHELF_MANIFEST "backup.json"
+#define SHELF_PARTIAL  ".partial" /* behind the id of a backup that is being written or deleted */
+#define SHELF_VERSION  1
+#define SHELF_SUM_SIZE 65
+
+/* The manifests of all whole backups, the newest first. A damaged one is {id, full, damaged: true}. */
+json_t *shelf_list(int shelf);
+/* The first object of @list whose @key is @value, borrowed; or NULL. */
+json_t *shelf_find(const json_t *list, const char *key, const char *value);
+
+/* The SHA-256 of a file, which is on its disk afterwards if @sync. Returns its size, or a negative errno. */
+json_int_t shelf_sum(int shelf, const char *file, bool sync, char ret[static SHELF_SUM_SIZE],
+		     struct err *ret_err);
+/* Checks each file that @disk of @backup needs: its size, and its sum if @thorough. */
+int shelf_check(int shelf, const json_t *list, const json_t *backup, const char *disk,
+		bool thorough, struct err *ret_err);
+
+/* Deletes the full backup @full and the changes after it, the newest first. */
+int shelf_delete(int shelf, const json_t *list, const char *full, struct err *ret_err);
+/* Removes what interrupted backups and deletions have left. */
+void shelf_sweep(int shelf);
+/* Whether a backup that builds on @full has to stay. @keep: {uuid, daily, weekly, monthly}. Pure. */
+bool shelf_keeps(const json_t *list, const char *full, const json_t *keep);
+
+#endif

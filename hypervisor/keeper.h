@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A keeper is one run of the program that writes backups and saved memory (agentd/keep):
+ *
+ *	domus-keep STEM <ORDER
+ *
+ * STEM begins the names of the sockets of the guest's process, and is "" for a stopped guest. ORDER is JSON, made by agentd/exec.
+ * The keeper prints its result and ends with 0, or prints why it failed. When the pipe KEEPER_LINE closes, it clears up and ends. */
+#ifndef DOMUS_HYPERVISOR_KEEPER_H
+#define DOMUS_HYPERVISOR_KEEPER_H
+
+#include "base/err.h"
+
+#define KEEPER_LINE 3
+
+struct keeper;
+/* Called once, from the loop, unless the driver is freed first. The keeper is invalid from then on. */
+typedef void keeper_done_fn(void *ctx, const struct err *err, const char *result);
+
+#endif

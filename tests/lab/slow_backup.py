@@ -1,0 +1,101 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A backup is interrupted in each way. The next one is restored and compared block by block."""
+
+from __future__ import annotations
+
+import os
+import signal
+import time
+from typing import Callable, Iterator
+
+import pytest
+
+from backupkit import Kept, same
+from clusterkit import Cluster
+from labkit import Lab, domus, wait_for
+
+
+@pytest.fixture
+def guest(request: pytest.FixtureRequest, cluster: Cluster) -> Iterator[Kept]:
+    kept = Kept(cluster, request.node.name.split("_")[1], guest_agent=True)
+    kept.again()
+    kept.write(1)
+    yield kept
+    kept.do("destroy")
+
+
+def restored(guest: Kept) -> None:
+    guest.backup("restore", "--only", "disk0", "--as", "probe")
+    assert same(guest.cluster.disk("probe").read_bytes(), guest.cluster.disk(guest.name).read_bytes())
+    guest.cluster.ask("volume", "delete", "probe")
+
+
+def test_hanging_place(guest: Kept) -> None:
+    guest.hanging()
+    began = time.monotonic()
+    guest.write(100)
+    guest.write(101)
+    assert time.monotonic() - began < 9
+    assert "taken nothing" in guest.outcome()["failed"] and guest.do("show")["state"] == "running"
+    assert guest.again() == [True]
+    restored(guest)
+
+
+def test_helpers_end(guest: Kept) -> None:
+    ends = (lambda writer: os.kill(writer, signal.SIGKILL), lambda _: os.kill(guest.helpers("domus-keep")[-1], signal.SIGKILL), lambda _: guest.backup("cancel"))
+    for number, end in enumerate(ends):
+        last = guest.outcome()["last"]
+        guest.write(10 + number)
+        end(guest.hanging())
+        assert guest.outcome()["last"] == last
+        guest.write(20 + number)
+        assert guest.again() == [True]
+        restored(guest)
+    other = guest.place / "other"
+    other.mkdir()
+    guest.write(30)
+    guest.cluster.ask("backup", "create", guest.name, "--to", str(other))
+    assert guest.again() == [True]
+
+
+def test_agent_dies_while_the_guest_is_frozen(cluster: Cluster, guest: Kept) -> None:
+    guest.freezing()
+    cluster.node("n1").agent("kill")
+    cluster.node("n1").agent("start")
+    cluster.settle()
+    guest.until("rm -f /slow; echo $(cat /said)", "freeze thaw freeze thaw")
+    assert not guest.outcome()["failed"] and guest.compare() == [True]
+    restored(guest)
+
+
+def test_qemu_ends(cluster: Cluster, guest: Kept) -> None:
+    guest.hanging()
+    guest.do("disk add", "1M")
+    assert not guest.outcome()["failed"] and guest.compare() == [True, False]
+    guest.write(2)
+    guest.hanging()
+    os.kill(cluster.processes(guest.name)["n1"][0], signal.SIGKILL)
+    guest.outcome()
+    wait_for(lambda: guest.do("show")["state"] == "running" and cluster.processes(guest.name), 30, "no restart")
+    guest.again()
+    restored(guest)
+
+
+def test_node_is_lost(cluster: Cluster, guest: Kept) -> None:
+    guest.hanging()
+    domus(cluster.node("n2"), "node", "fence", "n1", "--yes")
+    assert not guest.outcome()["failed"] and guest.compare() == [False]
+    restored(guest)
+
+
+def test_firmware_and_a_new_cluster(cluster: Cluster, make_lab: Callable[..., Lab]) -> None:
+    guest = Kept(cluster, "firm", firmware="uefi", tpm=True, memory_mib=256)
+    assert guest.again() == [False, False, False]
+    guest.write(1)
+    assert guest.again() == [True, True, False]
+    guest.do("destroy")
+    fresh = Cluster(make_lab(3))
+    fresh.form()
+    for volume in fresh.ask("backup", "restore", "firm", "--in", str(guest.place))["volumes"]:
+        assert same(fresh.disk(volume["name"]).read_bytes(), cluster.disk(volume["name"]).read_bytes())
+    assert fresh.ask("guest", "start", "firm")["uuid"] == guest.do("show")["uuid"]

@@ -1,0 +1,69 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Backups, each compared with the disks block by block. slow_backup.py has more interruptions."""
+
+from __future__ import annotations
+
+import os
+import signal
+
+from backupkit import Kept, same
+from clusterkit import Cluster, refusal
+from labkit import wait_for
+
+
+def test_a_life_of_backups(cluster: Cluster) -> None:
+    guest = Kept(cluster, "kept", guest_agent=True)
+    cluster.ask("policy", "apply", "-", stdin="prefer kept on node n1 weight 1\nprefer other on node n2 weight 1\n")
+    assert guest.again() == [False]
+    first, oldest = guest.backup("show"), guest.stored()
+    assert first["frozen"] and "kept" in first["rules"] and "other" not in first["rules"]
+    guest.write(3)
+    guest.write(4, source="zero")
+    assert "No such file" in str(refusal(lambda: cluster.ask("backup", "create", "kept", "--to", f"{guest.place}/none")))
+    assert "backup of kept failed" in cluster.ask("status")["alarms"][0]
+    assert guest.again() == [True] and not cluster.ask("status")["alarms"]
+    assert guest.backup("show")["disks"][0]["file_bytes"] < 1 << 20
+
+    guest.write(5)
+    guest.hanging()
+    guest.do("migrate", "n2")
+    assert not guest.outcome()["failed"] and guest.compare() == [True]
+    guest.do("disk add", "2M", "bus=scsi")
+    assert guest.again() == [True, False]
+    cluster.ask("volume", "resize", "kept-disk1", "3M")
+    assert guest.again() == [True, False]
+
+    before = cluster.disk("kept").read_bytes()
+    writer = guest.hanging("--full")
+    guest("dd if=/dev/zero of=/dev/vda bs=64k count=1 seek=127 conv=fsync 2>/dev/null & true")
+    guest.until("awk '{ print ($2 > 0) }' /sys/block/vda/inflight", "1")
+    os.kill(writer, signal.SIGCONT)
+    assert not guest.outcome()["failed"] and same(guest.stored(), before)
+    assert guest.again() == [True, True] and not same(guest.stored(), before)
+
+    assert "stop it first" in str(refusal(lambda: guest.backup("restore")))
+    guest.backup("restore", "--as", "twin")
+    assert same(cluster.disk("twin-disk0").read_bytes(), cluster.disk("kept").read_bytes())
+    assert cluster.guest("twin")["uuid"] != cluster.guest("kept")["uuid"]
+    guest.backup("restore", first["id"], "--only", "disk0", "--as", "lone")
+    assert same(cluster.disk("lone").read_bytes(), oldest)
+    assert "deleted together" in str(refusal(lambda: guest.backup("delete", guest.backup("show")["id"])))
+
+    guest.do("destroy")
+    assert guest.again() == [False, False]
+    guest.backup("restore", first["id"], "--only", "disk0")
+    assert [volume["name"] for volume in guest.do("show")["volumes"]] == ["kept-disk0", "kept-disk1"]
+    assert same(cluster.disk("kept-disk0").read_bytes(), oldest)
+    with (guest.place / "kept" / first["id"] / "disk0.qcow2").open("r+b") as file:
+        file.seek(1 << 20)
+        file.write(b"damage")
+    for verb in ("verify", "restore"):
+        assert "damaged" in str(refusal(lambda: guest.backup(verb, guest.backup("list")[-2]["id"])))
+    guest.backup("delete", first["id"])
+    assert len(cluster.ask("backup", "list")) == 3
+
+    for _ in range(2):
+        order = guest.backup("schedule", "daily=1", "at=02:30")["index"]
+        wait_for(lambda: guest.do("show")["backups"]["fulfilled"] > order, 30, "the schedule makes no backup", 0.1)
+    assert [backup["scheduled"] for backup in guest.backup("list")] == [True, False, False, False]
+    assert guest.outcome()["due_us"] // 60_000_000 % 1440 == 150
