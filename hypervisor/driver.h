@@ -132,6 +132,7 @@ struct domain_args {
 	const char *const *disk_paths;		/* one for each spec_volume, from storage */
 	const char *const *disk_formats;	/* "raw" or "qcow2", likewise; NULL: all are raw */
 	const bool *disk_shared;		/* other guests have it open too, likewise; NULL: none is */
+	bool restores;				/* incoming only: a keeper brings the stream, and nobody listens */
 	const struct hosts *listen_hosts;	/* incoming only: the node's addresses for the stream */
 	struct stream_way way;			/* incoming only */
 };

@@ -345,6 +345,7 @@ static int begin(struct domain *d, const struct domain_args *args, enum step ste
 	r = qemu_state_argv(d, args, ret_err) ?: qemu_save_record(d, ret_err);
 	if (r < 0)
 		return r;
+	d->restores = args->restores;
 	build_argv(d, args, incoming);
 	for (size_t i = 0; i < args->spec->nics.n; i++)
 		vec_push(&d->nics, args->spec->nics.v[i]);

@@ -108,7 +108,7 @@ static void target_capable(void *ctx, const struct err *err, const struct json_t
 void qemu_listen(struct domain *d)
 {
 	qemu_words_keep(d);
-	qemu_way_set(d, false, target_capable);
+	qemu_way_set(d, false, d->restores ? listens : target_capable);
 }
 
 static void target_loaded(void *ctx, const struct err *err, const struct json_t *data)

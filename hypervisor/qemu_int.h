@@ -123,6 +123,7 @@ struct domain {
 	struct env_timer *timer;        /* reconnect, or gone without a process */
 	char cause[ERR_TEXT_MAX];       /* of the next change of state, from an event */
 	char address[QEMU_ADDRESS_MAX]; /* where we listen, the first of @listen_hosts */
+	bool restores; /* see domain_args */
 	struct hosts listen_hosts;
 	struct stream_in *listening; /* until the stream begins */
 	struct env_timer *look;	     /* for new peers of its connections */

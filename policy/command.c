@@ -104,7 +104,9 @@ static uint32_t policy_level(const char *text)
 	int rc = rules_parse(text, strlen(text), &problems, &rules);
 
 	problems_free(&problems);
-	return rc < 0 ? 5 : rules_level(rules);
+	if (rc < 0)
+		return strstr(text, "shutdown") ? 6 : 5;
+	return rules_level(rules);
 }
 
 uint32_t command_level(const struct command *c)

@@ -20,6 +20,9 @@ TABLE_DECLARE(command_kind, enum command_kind);
 enum end_cause { END_POWEROFF, END_REBOOT, END_CRASH, END_NODE_DOWN, END_CAUSE_MAX, END_CAUSE_INVALID = -1 };
 TABLE_DECLARE(end_cause, enum end_cause);
 
+/* The detail of a failed start that has not touched the saved memory. */
+#define COMMAND_MEMORY_UNUSED "unused"
+
 enum record_kind { RECORD_GUEST, RECORD_NODE, RECORD_KIND_MAX };
 
 /*

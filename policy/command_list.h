@@ -206,3 +206,10 @@ COMMAND(BACKUP_CANCEL, backup_cancel, "backup-cancel", 6, "name")
 COMMAND(BACKUP_DUE, backup_due, "backup-due", 6, "name")
 /* executors; operation: the index of the wish; detail: the backup's id; text: why there is none */
 COMMAND(REPORT_BACKUP, report_backup, "report-backup", 6, "name node operation ok detail text")
+/* people; at: a snapshot that gets the memory, and the guest goes on; or "" */
+COMMAND(GUEST_SAVE, guest_save, "guest-save", 6, "name at")
+/* executors; the guest is paused for that snapshot */
+COMMAND(REPORT_STANDS, report_stands, "report-stands", 6, "name operation")
+COMMAND(MEMORY_DISCARD, memory_discard, "memory-discard", 6, "name")
+/* people; a clone gets the memory of `from`, whose index is `epoch`; guest: the definition to run with */
+COMMAND(MEMORY_SHARE, memory_share, "memory-share", 6, "name from epoch guest")

@@ -107,6 +107,7 @@ static const char *const op_kind_names[OP_KIND_MAX] = {
 	[OP_RESUME] = "resume",
 	[OP_CHANGE] = "change",
 	[OP_BACKUP] = "backup",
+	[OP_SAVE] = "save",
 	[OP_RESET] = "reset",
 	[OP_PREPARE_IN] = "prepare-in",
 	[OP_SEND] = "send",

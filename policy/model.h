@@ -213,6 +213,20 @@ struct backups {
 	char failed[MODEL_TEXT_MAX];	/* where and why the last one failed */
 };
 
+/* The memory of a guest in a volume (policy/apply/memory.c). Invariant: that volume is there, and counts this record. Since level 6. */
+struct memory {
+	char pool[MODEL_NAME_MAX], volume[MODEL_NAME_MAX];
+	uint64_t bytes;			/* 0: it is not written yet */
+	uint64_t index;			/* at which this record was made */
+	struct guest *machine;		/* owned; the definition that it ran with */
+	uint32_t layout;
+	bool bare;			/* it is a template's, and lacks the cards of @machine */
+	bool ruled;			/* it is saved since its node is shut down, and stays wanted */
+	char snapshot[MODEL_NAME_MAX];	/* "": it belongs to none */
+	bool stands;			/* the guest was paused, and that snapshot is ordered */
+	int64_t began_us, ended_us;
+};
+
 struct guest {
 	char name[MODEL_NAME_MAX];
 	struct id uuid;
@@ -252,6 +266,9 @@ struct guest {
 	struct last_move last_move;
 	struct manner manner;
 	struct installation install;
+	struct memory *saving, *saved, *loading;	/* owned; at most one is set: during OP_SAVE, up to the next grant, during OP_START */
+	VEC(struct memory) memories;	/* of its snapshots */
+	char save_failed[MODEL_TEXT_MAX];
 	struct backups *backups;	/* owned; NULL: none was ever wanted */
 	uint64_t operation;		/* the one under way for it, 0: none */
 	uint32_t wanted_node;		/* asked for by `migrate` or `start --on`; 0: any */
@@ -463,6 +480,9 @@ struct volume {
 		uint32_t site, node;
 		uint64_t epoch;
 	} spare;
+	bool memory;			/* it holds saved memory, and goes with the last of its @holders; since level 6 */
+	uint32_t holders;
+	uint64_t copied_with;		/* it is an unchanged copy of a disk that the memory of this index belongs to */
 	uint32_t per_cent;		/* of what is being done to it */
 	struct volume_task *task;	/* owned; NULL: nothing beyond what @state says */
 };
@@ -500,7 +520,7 @@ enum op_kind {
 	OP_FENCE, OP_VOLUME_CREATE, OP_VOLUME_DELETE,
 	OP_VOLUME_RESIZE, OP_VOLUME_RENAME, OP_SNAPSHOT_CREATE, OP_SNAPSHOT_DELETE, OP_SNAPSHOT_REVERT, OP_IMAGE_EXPORT,
 	OP_CHANGE, OP_RESET,
-	OP_BACKUP,
+	OP_BACKUP, OP_SAVE,
 	OP_KIND_MAX,
 	OP_KIND_INVALID = -1
 };

@@ -137,6 +137,22 @@ static const struct field definition_rows[] = {
 };
 const struct record_type definition_record = RECORD(guest, definition_rows);
 
+static const struct field memory_rows[] = {
+	ROW(1, BOOL, memory, bare, ALWAYS),
+	ROW(2, I64, memory, began_us, ALWAYS),
+	ROW(3, U64, memory, bytes, ALWAYS),
+	ROW(4, I64, memory, ended_us, ALWAYS),
+	ROW(5, U64, memory, index, ALWAYS),
+	ROW(6, U32, memory, layout, ALWAYS),
+	ROW(7, OPTION, memory, machine, .of = &definition_record),
+	TEXT(8, memory, pool, ALWAYS),
+	ROW(9, BOOL, memory, ruled, ALWAYS),
+	TEXT(10, memory, snapshot, ALWAYS),
+	ROW(11, BOOL, memory, stands, ALWAYS),
+	TEXT(12, memory, volume, ALWAYS),
+};
+const struct record_type memory_record = RECORD(memory, memory_rows);
+
 static const struct field guest_rows[] = {
 	ROW(230, OPTION, guest, backups, .of = &backups_record, .since = 6),
 	ROW(181, U32, guest, balloon_mib, .since = 6),
@@ -164,7 +180,9 @@ static const struct field guest_rows[] = {
 	ROW(36, U32, guest, last_move.total_ms, ALWAYS),
 	ROW(152, U32, guest, last_node, .since = 5),
 	ROW(189, U32, guest, layout, .since = 6),
+	ROW(231, OPTION, guest, loading, .of = &memory_record, .since = 6),
 	ENUM(170, guest, manager, MANAGER_MAX, manager_text, .since = 5),
+	LIST(232, guest, memories, MODEL_SNAPSHOTS_MAX, memory_record, .since = 6),
 	ROW(195, BOOL, guest, manner.brakes, .since = 6),
 	ROW(193, U32, guest, manner.mib_per_s, .since = 6),
 	ROW(196, BOOL, guest, manner.new_way, .since = 6),
@@ -213,6 +231,9 @@ static const struct field guest_rows[] = {
 	ROW(11, U32, guest, restart_window_s, ALWAYS),
 	ROW(44, I64, guest, resume_retry_us, ALWAYS),
 	ROW(3, U64, guest, revision, ALWAYS),
+	TEXT(233, guest, save_failed, .since = 6),
+	ROW(234, OPTION, guest, saved, .of = &memory_record, .since = 6),
+	ROW(235, OPTION, guest, saving, .of = &memory_record, .since = 6),
 	ROW(156, STRING, guest, spec, .max = COMMAND_SPEC_MAX, ALWAYS),
 	ROW(180, U32, guest, spec_level, .since = 6),
 	ENUM(14, guest, state, GUEST_STATE_MAX, guest_state_text, ALWAYS),
@@ -337,9 +358,12 @@ static const struct record_type task_record = RECORD(volume_task, task_rows);
 static const struct field volume_rows[] = {
 	ROW(8, BOOL, volume, again, ALWAYS),
 	TEXT(103, volume, base),
+	ROW(230, U64, volume, copied_with, .since = 6),
 	ROW(150, BOOL, volume, foreign, .since = 5),
 	TEXT(101, volume, format),
+	ROW(231, U32, volume, holders, .since = 6),
 	ROW(220, BOOL, volume, medium, .since = 6),
+	ROW(232, BOOL, volume, memory, .since = 6),
 	TEXT(2, volume, name, ALWAYS),
 	ROW(7, U64, volume, operation, ALWAYS),
 	ROW(104, U32, volume, per_cent),

@@ -39,6 +39,8 @@ static const char *const rule_then_names[RULE_THEN_MAX] = {
 	[THEN_MIGRATE] = "migrate",
 	[THEN_STOP] = "stop",
 	[THEN_WAIT] = "wait",
+	[THEN_STOP_SAVED] = "stop saved",
+	[THEN_WAIT_SAVED] = "wait saved",
 	[THEN_HOME] = "home",
 };
 TABLE_DEFINE(rule_then, enum rule_then, RULE_THEN_MAX)
@@ -60,6 +62,9 @@ bool rule_equal(const struct rule *a, const struct rule *b)
 
 uint32_t rules_level(const struct rules *r)
 {
+	for (size_t i = 0; r && i < r->v.n; i++)
+		if (r->v.v[i].then == THEN_STOP_SAVED || r->v.v[i].then == THEN_WAIT_SAVED)
+			return 6;
 	for (size_t i = 0; r && i < r->v.n; i++)
 		if (r->v.v[i].then == THEN_HOME)
 			return 5;

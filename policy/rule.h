@@ -93,6 +93,8 @@ enum rule_then {
 	THEN_STOP,	/* of SHUTDOWN: asked to stop, and started elsewhere */
 	THEN_WAIT,	/* of SHUTDOWN: asked to stop, and started there again when the node is back */
 	THEN_HOME,	/* of FAILBACK: to the node that the guest had to leave, not to the cheapest; since level 5 */
+	THEN_STOP_SAVED,	/* of SHUTDOWN: as STOP and WAIT, but they keep their memory; since level 6 */
+	THEN_WAIT_SAVED,
 	RULE_THEN_MAX,
 	RULE_THEN_INVALID = -1
 };

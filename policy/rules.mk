@@ -41,3 +41,5 @@ crowd.adapters := %
 
 policy.units += apply_machine
 test_apply_machine.may := arena
+policy.units += saved_memory
+test_saved_memory.may := arena

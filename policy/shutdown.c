@@ -24,6 +24,8 @@ enum rule_then shutdown_then(const struct model *m, const struct node *n, uint32
 		*ret_line = r ? r->line : 0;
 	if (!n->shutdown)
 		return RULE_THEN_INVALID;
+	if (then == THEN_STOP_SAVED || then == THEN_WAIT_SAVED)
+		return then == THEN_STOP_SAVED ? THEN_STOP : THEN_WAIT;
 	return n->shutdown == SHUTDOWN_STOPS && then == THEN_MIGRATE ? THEN_STOP : then;
 }
 
@@ -40,4 +42,11 @@ bool shutdown_is_awaited(const struct model *m, uint32_t node)
 	const struct node *n = node ? model_node(m, node) : NULL;
 
 	return n && shutdown_then(m, n, NULL) == THEN_WAIT;
+}
+
+bool shutdown_saves(const struct model *m, const struct guest *g)
+{
+	const struct rule *r = shutdown_stops(m, g) ? rule_of(m, model_node(m, g->owner.node)) : NULL;
+
+	return r && (r->then == THEN_STOP_SAVED || r->then == THEN_WAIT_SAVED);
 }

@@ -12,6 +12,8 @@ enum rule_then shutdown_then(const struct model *m, const struct node *n, uint32
 /* Its node is being shut down, and @g does not migrate: it is asked to stop. */
 bool shutdown_stops(const struct model *m, const struct guest *g);
 
+/* The same, and it is saved instead if it can be. */
+bool shutdown_saves(const struct model *m, const struct guest *g);
 /* Guests that have stopped for it start again on that node only. @node: an id, or 0. */
 bool shutdown_is_awaited(const struct model *m, uint32_t node);
 

@@ -80,6 +80,11 @@ static void tell(struct change *c, const struct reply *after)
 		buf_printf(&now, "cpu %s -> %s\n", cli_str(old, "default_cpu"),
 			   cli_str(g, "default_cpu"));
 	machine_pending(g, &later);
+	if (json_object_get(old, "saved"))
+		cli_error(cli, 0, "%s",
+			  json_object_get(g, "saved")
+				  ? "the guest is saved, so the change waits for its next boot"
+				  : "the saved memory is deleted");
 	machine_warn(cli, g);
 	json_object_set_new(after->result, "changed", lines_json(&now));
 	json_object_set_new(after->result, "pending", lines_json(&later));

@@ -74,6 +74,8 @@ enum cli_option {
 	OPT_AS,
 	OPT_ONLY,
 	OPT_FULL,
+	OPT_WITH_MEMORY,
+	OPT_FORGET,
 	OPT_ADOPT,
 	OPT_IMPORT,
 	OPT_NAME,

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Changing volumes that are there; domus snapshot; domus image. */
+#include "guest_verbs.h"
 #include "show.h"
 #include "volume.h"
 
@@ -201,6 +202,8 @@ static int snapshot(struct cli *cli, enum method method, const char *done)
 
 static int run_take(struct cli *cli)
 {
+	if (cli_flag(cli, OPT_WITH_MEMORY))
+		return guest_save(cli);
 	return snapshot(cli, METHOD_SNAPSHOT_CREATE, "is kept");
 }
 
@@ -217,7 +220,7 @@ static int run_revert(struct cli *cli)
 #define WHOSE "GUEST|POOL/VOLUME"
 const struct cli_verb cli_snapshot_verbs[] = {
 	{ "list", "[" WHOSE "]", 0, 1, OPT(CURRENT), "what was kept, and when", run_list, 0 },
-	{ "create", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "keep what its disks hold at this moment", run_take, 0 },
+	{ "create", WHOSE " NAME", 2, 2, OPT(NO_WAIT) | OPT(WITH_MEMORY), "keep what its disks hold at this moment", run_take, 0 },
 	{ "delete", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "delete a snapshot", run_forget, 0 },
 	{ "revert", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "put the disks back to a snapshot; later writes are lost", run_revert, 0 },
 	{ 0 }

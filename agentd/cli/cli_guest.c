@@ -17,6 +17,7 @@
 #include <string.h>
 
 #define START_TIMEOUT_S 180
+#define SAVE_TIMEOUT_S  86400   /* the agent gives up a save that stands still */
 #define STOP_MARGIN_S   60      /* beyond what the guest itself may take */
 #define NO_PLACE_US     5000000 /* stands still for so long: tell why, do not wait on */
 
@@ -195,6 +196,27 @@ static int run_reboot(struct cli *cli)
 	return order_wish(cli, cli->args[0], &wish, json_pack("{s:s, s:b}", "name", cli->args[0], "now", (int)cli_flag(cli, OPT_NOW)));
 }
 
+static enum verdict saved_look(struct follow *f, const struct reply *r, struct buf *text)
+{
+	f->timeout_s = SAVE_TIMEOUT_S;
+	if ((uint64_t)cli_int(r->result, "operation") == f->since || is(r->result, "state", "stopping"))
+		return FOLLOW_ON;
+	buf_str(text, cli_str(r->result, "save_failed"));
+	return text->len ? FOLLOW_FAILED : FOLLOW_DONE;
+}
+
+int guest_save(struct cli *cli)
+{
+	static const struct wish saved = { METHOD_GUEST_SAVE, saved_look, "is saved", false },
+				 kept = { METHOD_GUEST_SAVE, saved_look, "is kept, and goes on", false };
+	const char *snapshot = cli_flag(cli, OPT_WITH_MEMORY) ? cli->args[1] : NULL;
+	json_t *params = json_pack("{s:s, s:s*}", "name", cli->args[0], "snapshot", snapshot);
+
+	if (cli_flag(cli, OPT_FORGET))
+		return cli_order(cli, METHOD_MEMORY_DISCARD, params, "the saved memory is deleted");
+	return order_wish(cli, cli->args[0], snapshot ? &kept : &saved, params);
+}
+
 static enum verdict reset_look(struct follow *f, const struct reply *r, struct buf *text)
 {
 	if ((uint64_t)cli_int(r->result, "operation") == f->since)
@@ -325,6 +347,7 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "shutdown", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "the same as stop", run_stop, 0 },
 	{ "destroy", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "the same as stop --now", run_stop, OPT(NOW) },
 	{ "reboot", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(NOW), "stop it and start it, with the changes that wait", run_reboot, 0 },
+	{ "save", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORGET), "stop it, and keep its memory for its next start", guest_save, 0 },
 	{ "reset", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "press its reset button", run_reset, 0 },
 	{ "pause", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it stand still where it is", run_pause, 0 },
 	{ "resume", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it go on", run_resume, 0 },

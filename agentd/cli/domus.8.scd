@@ -530,7 +530,7 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 *pool delete* _POOL_
 	Forgets a pool that no volume is in and no guest uses. Its folder is kept.
 
-# BACKUPS
+# BACKUPS AND SAVED MEMORY
 
 *domus-backup*(7) explains these.
 
@@ -548,6 +548,12 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 
 *backup restore* _GUEST_ [_ID_] [*--in* _PLACE_] [*--as* _NEW_] [*--only* _DISK_] [*--pool* _POOL_]
 	Brings a guest or one disk back, on new volumes.
+
+*guest save* _GUEST_... [*--forget*]
+	Ends the guest and keeps its memory, from which *guest start* goes on. *--forget* deletes that memory.
+
+*snapshot create* _GUEST_ _NAME_ *--with-memory*
+	After *snapshot revert* the guest goes on from this moment.
 
 # IMPORT
 

@@ -91,12 +91,25 @@ static int check_new(struct cli *cli, const char *name)
 		     : 0;
 }
 
+/* Without the memory it is a good clone all the same. */
+static void share_memory(struct change *c, const char *name)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+
+	if (json_object_get(c->before.result, "saved") && !cli_flag(c->cli, OPT_SNAPSHOT) &&
+	    cli_call(c->cli, METHOD_MEMORY_SHARE,
+		     json_pack("{s:s, s:s}", "name", name, "from", c->name), &r))
+		cli_error(c->cli, 0, "%s will boot, as after a power cut", name);
+}
+
 static int define(struct change *c, const char *name)
 {
 	_cleanup_(mem_freep) char *text = json_dumps(c->spec, JSON_COMPACT);
 	struct reply r;
 	int ret = definition_send(c->cli, text, strlen(text), &r);
 
+	if (ret == 0)
+		share_memory(c, name);
 	if (ret == 0 && !cli_json(c->cli, &r)) {
 		fprintf(c->cli->io->out,
 			"%s is a clone of %s; start it with: domus guest start %s\n", name, c->name,

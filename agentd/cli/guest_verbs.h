@@ -18,5 +18,6 @@ int guest_send_key(struct cli *cli);
 int guest_screenshot(struct cli *cli);
 int guest_migrate(struct cli *cli);
 int guest_console(struct cli *cli);
+cli_fn guest_save; /* also `snapshot create --with-memory` */
 
 #endif

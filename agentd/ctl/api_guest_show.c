@@ -79,6 +79,7 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 	const struct reason *last = g->reasons.n ? &g->reasons.v[g->reasons.n - 1] : NULL;
 
 	api_backups_json(j, g);
+	api_memory_json(j, g);
 	jsonw_kv_str(j, "desired", desired_text(g->desired));
 	jsonw_kv_i64(j, "drains_again_us", ha_drains_again(g) ? g->move_retry_us : 0);
 	api_installation_json(j, g);

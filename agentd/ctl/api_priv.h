@@ -71,6 +71,8 @@ void api_id_json(struct jsonw *j, const char *key, const struct id *id);
 /* The key and its object. */
 void api_facts_json(struct jsonw *j, const facts *list);
 
+/* The keys "saved", "memories" and "save_failed", where there are any. */
+void api_memory_json(struct jsonw *j, const struct guest *g);
 /* The key "backups", if any was ever wanted. */
 void api_backups_json(struct jsonw *j, const struct guest *g);
 void api_backup_alarms(struct api *api, struct jsonw *j);

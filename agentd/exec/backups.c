@@ -136,19 +136,15 @@ static bool begin_stopped(struct job *j, const struct guest *g)
 void step_backup(struct job *j)
 {
 	const struct guest *g = model_guest(j->x->conf.model, j->op.guest);
-	tickets mapped;
 
 	if (!j->asked && wish_of(g) && !map_get(j->x->backups, g->name) && holds_guest(j, g) &&
 	    begin_stopped(j, g))
 		return;
 	j->asked = true;
-	mapped = j->tickets;
-	j->tickets = (tickets){ 0 };
-	if (mapped.n)
-		volumes_release(j->x, j->op.guest, &mapped, NULL, NULL); /* its end steps the job */
+	if (j->tickets.n)
+		job_release_volumes(j); /* its end steps the job */
 	else
 		job_report(j, "");
-	vec_free(&mapped);
 }
 
 bool backup_gives_way(struct exec *x, const char *guest)

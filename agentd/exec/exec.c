@@ -16,6 +16,7 @@ static void (*const steps[OP_KIND_MAX])(struct job *) = {
 	[OP_RESUME] = step_resume,
 	[OP_CHANGE] = step_change,
 	[OP_BACKUP] = step_backup,
+	[OP_SAVE] = step_save,
 	[OP_RESET] = step_reset,
 	[OP_PREPARE_IN] = step_prepare_in,
 	[OP_SEND] = step_send,
@@ -79,6 +80,8 @@ static void job_drop(struct job *j)
 		fence_cancel(TAKE_PTR(j->fence));
 		j->busy = false;
 	}
+	if (j->keeper)
+		j->x->conf.driver.ops->keep_stop(j->keeper);
 	if (j->waits) {
 		env_cancel(&j->x->conf.env, &j->timer);
 		j->busy = j->waits = false;

@@ -60,6 +60,7 @@ struct job {
 	struct fence_job *fence;
 	/* of a migration's target, about the volume after the first @parts: */
 	enum { SPARE_UNSEEN, SPARE_FREE, SPARE_CLAIMED } spare;
+	struct keeper *keeper;		/* moves saved memory from or to @places[0]; then it is @copied */
 	/* of a change: */
 	struct guest_spec *from;	/* @spec is where it goes */
 	char refusal[ERR_TEXT_MAX];	/* not empty: it is being taken back, for this reason */
@@ -273,6 +274,12 @@ bool backup_gives_way(struct exec *x, const char *guest);	/* true: its backup is
 void step_backup(struct job *j);
 /* @paths: of a stopped guest's volumes; else NULL. */
 void backup_order(const struct model *m, const struct guest *g, const struct guest_spec *spec, char *const *paths, struct buf *out);
+
+/* op_memory.c */
+void step_save(struct job *j);
+void step_load(struct job *j, const struct guest *g);	/* a start from g->loading */
+void memory_take_cards(struct guest_spec *spec);	/* its ports stay */
+bool memory_is_unused(const struct job *j);		/* by this start, for certain */
 
 /* offers.c */
 void offers_watch(struct exec *x);		/* from now on, if it does not yet */

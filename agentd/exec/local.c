@@ -158,7 +158,7 @@ static bool is_target(const struct exec *x, const struct guest *g, uint64_t epoc
 /* Jobs that see to the end of a process themselves, and will report it. */
 static bool job_in_charge(const struct exec *x, const char *guest)
 {
-	return job_has(x, guest, OP_STOP) || job_has(x, guest, OP_KILL) || job_has(x, guest, OP_START) ||
+	return job_has(x, guest, OP_STOP) || job_has(x, guest, OP_KILL) || job_has(x, guest, OP_START) || job_has(x, guest, OP_SAVE) ||
 	       job_has(x, guest, OP_PREPARE_IN) || job_has(x, guest, OP_ACTIVATE) || job_has(x, guest, OP_RESUME_SOURCE);
 }
 
@@ -271,6 +271,8 @@ void exec_domain_event(struct exec *x, struct domain *d, enum domain_event event
 
 	if (!l)
 		return;
+	if ((event == DOMAIN_EV_LOADED || event == DOMAIN_EV_RECEIVES) && job_has(x, l->guest, OP_START))
+		event = DOMAIN_EV_STATE;	/* saved memory is no migration */
 	switch (event) {
 	case DOMAIN_EV_GONE: on_gone(x, l, why); break;
 	case DOMAIN_EV_STATE: on_state(x, l, why); break;

@@ -28,6 +28,8 @@ static bool read_spec(struct job *j, const struct guest *g)
 		return true;
 	if (!job_parse(j, g, &j->spec))
 		return false;
+	if (g->loading && g->loading->bare)
+		memory_take_cards(j->spec);
 	/* The new system must not run before the ledger knows of the installer's end, also if this agent is away then. */
 	if (g->install.phase == INSTALL_RUNNING)
 		j->spec->on_reboot = SPEC_AFTER_STOP;
@@ -139,6 +141,7 @@ static void create(struct job *j, enum access_mode mode, bool incoming)
 
 	machine_describe(x, g, j->spec, j->paths.v, &machine);
 	machine.args.epoch = j->op.epoch;
+	machine.args.restores = g->loading;
 	machine.args.listen_hosts = &hosts;
 	if (incoming && !move_way(x, g, &machine.args.way)) {
 		job_wait_for(j, KEY_US);
@@ -150,7 +153,7 @@ static void create(struct job *j, enum access_mode mode, bool incoming)
 		job_fail(j, "this node's address is not known to corosync");
 		return;
 	}
-	rc = incoming ? ops->prepare_in(x->conf.driver.drv, &machine.args, job_called, j, &d, &err)
+	rc = incoming || g->loading ? ops->prepare_in(x->conf.driver.drv, &machine.args, job_called, j, &d, &err)
 		      : ops->create(x->conf.driver.drv, &machine.args, started, j, &d, &err);
 	if (!job_begin(j, rc, &err))
 		return;
@@ -164,10 +167,12 @@ static void create(struct job *j, enum access_mode mode, bool incoming)
 
 void job_release_volumes(struct job *j)
 {
-	if (!j->tickets.n)
-		return;
-	volumes_release(j->x, j->op.guest, &j->tickets, NULL, NULL);
-	vec_clear(&j->tickets);
+	tickets mapped = j->tickets;
+
+	j->tickets = (tickets){ 0 };	/* a shared volume stays mapped while a job has it */
+	if (mapped.n)
+		volumes_release(j->x, j->op.guest, &mapped, NULL, NULL);
+	vec_free(&mapped);
 }
 
 bool job_free_volumes(struct job *j)
@@ -188,7 +193,7 @@ static void clean_up(struct job *j, struct local *l)
 	}
 	vec_clear(&j->tickets);
 	if (job_free_volumes(j))
-		job_report(j, "");
+		job_report(j, memory_is_unused(j) ? COMMAND_MEMORY_UNUSED : "");
 }
 
 bool job_make_process(struct job *j, enum access_mode mode, bool incoming)

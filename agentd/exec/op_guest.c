@@ -23,7 +23,12 @@ void step_start(struct job *j)
 {
 	struct local *l;
 	struct domain_info info;
+	const struct guest *g = model_guest(j->x->conf.model, j->op.guest);
 
+	if (g && g->loading) {
+		step_load(j, g);
+		return;
+	}
 	if (!job_make_process(j, ACCESS_PRIVATE, false))
 		return;
 	l = local_get(j->x, j->op.guest);

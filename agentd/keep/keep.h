@@ -24,6 +24,7 @@ struct keep {
 	struct err err; /* the first failure */
 	bool cleans;    /* the agent's wish to end is not heard any more */
 	int monitor;
+	int stream; /* of saved memory */
 	struct qmp_reader reader;
 	uint64_t calls;
 	struct server {
@@ -87,7 +88,8 @@ bool live_copy(struct keep *k);
 bool live_sweep(struct keep *k); /* QEMU is as before any backup, but for its bitmaps */
 void live_settle_bitmaps(struct keep *k, bool made);
 
-/* backup.c */
+/* backup.c, memory.c: each prints its result. */
+bool keep_memory(struct keep *k);
 bool keep_backup(struct keep *k);
 
 #endif

@@ -14,7 +14,7 @@ static int work(struct keep *k)
 	setsid();
 	if (*qmp_str(k->order, "stem")) /* a QEMU of an earlier version has no home yet */
 		mkdir(FMT("%s" QEMU_HOME, qmp_str(k->order, "stem")), 0700);
-	if (keep_backup(k))
+	if (*qmp_str(k->order, "memory") ? keep_memory(k) : keep_backup(k))
 		return 0;
 	fputs(k->err.text, stdout);
 	return 1;

@@ -203,6 +203,15 @@ METHOD(GUEST_SEND_KEY, guest_send_key, "guest.send-key", OPERATE,
 METHOD(GUEST_SCREENSHOT, guest_screenshot, "guest.screenshot", OPERATE,
        "{png}, in hex; only on the guest's node", NEEDS(NAME, name))
 
+METHOD(GUEST_SAVE, guest_save, "guest.save", OPERATE,
+       "saves its memory and ends it; with snapshot it goes on. GUEST then has saved, memories or "
+       "save_failed",
+       NEEDS(NAME, name), MAY(NAME, snapshot))
+METHOD(MEMORY_DISCARD, memory_discard, "memory.discard", OPERATE,
+       "the saved guest boots at its next start", NEEDS(NAME, name))
+METHOD(MEMORY_SHARE, memory_share, "memory.share", OPERATE,
+       "a fresh clone of the saved guest `from` gets that memory", NEEDS(NAME, name),
+       NEEDS(NAME, from))
 METHOD(BACKUP_CREATE, backup_create, "backup.create", ROOT,
        "path: the place. GUEST's key backups tells the outcome: see domus-backup(7)",
        NEEDS(NAME, name), MAY(TEXT, path), MAY(BOOL, full))

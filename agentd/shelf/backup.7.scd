@@ -2,7 +2,7 @@ domus-backup(7)
 
 # NAME
 
-domus-backup - backups of guests
+domus-backup - backups of guests, and saved memory
 
 # SYNOPSIS
 
@@ -51,6 +51,37 @@ A restore verifies the files first and overwrites nothing: it makes new volumes,
 A disk with changes is first joined into one file in $TMPDIR or /var/tmp, which may take an hour at most. For a larger disk use qemu-img as shown below, and *domus image import*.
 
 The checksums find damage, not forgery. Restore only from places that you trust as you trust root: a definition can name files of the host. After *verify* has found damage, make a backup with *--full*.
+
+# SAVED MEMORY
+
+*guest save* pauses a guest, writes its memory, and ends its process. *guest start* goes on from there, on any node, with the definition, processor model and layout that the guest ran with. The guest has to set its clock then. If saving fails, the guest goes on. The rule *shutdown ... saved* of *domus-rules*(5) saves the guests of a node that is shut down.
+
+The memory lies unencrypted in a volume _GUEST_-memory-_N_, in the first folder or volume group that has a disk of the guest, or else in the pool default. Domus makes and deletes that volume. No backup holds it.
+
+Saved memory belongs to the disks as they were. So each of these deletes it, and the guest then boots as after a power cut:
+
+- a start, unless that fails before the memory is read;
+- resizing or reverting one of its volumes;
+- a new name, or a definition that lacks one of its volumes (as after *backup restore*), has less memory or fewer processors, or another *cpu=best*;
+- *guest save --forget*. Say this before you change a disk past Domus, and after *ledger import*.
+
+Other changes wait for the next boot. A guest cannot be saved if it writes a shared volume, or has *cpu* host or max.
+
+*snapshot create --with-memory* pauses the guest while its disks are kept and its memory is written. Raw volumes are copied in that time, so prefer qcow2. After *snapshot revert* of the whole guest, its next start goes on from that moment. This memory is deleted with the snapshot.
+
+# TEMPLATES
+
+A clone of a saved guest starts from that memory, if the template ran without a network card. The clone's cards are plugged in once it runs, so no two guests ever use one MAC address:
+
+```
+domus guest nic remove base net0
+domus guest save base
+domus guest nic add base br0
+domus guest clone base web2 --thin
+domus guest start web2
+```
+
+All clones begin with the same host name, keys and state of random numbers. Let the template renew them when a card appears.
 
 # FILES
 

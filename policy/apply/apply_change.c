@@ -264,6 +264,7 @@ static int change_all(struct model *m, const volumes *all, const struct change *
 		lookup_update_volume(m, *v);
 		(*v)->revision = m->index;
 		(*v)->reason[0] = '\0';
+		memory_disk_changes(m, *v);
 		if (m->level >= 5 && c->reason[0])
 			tell(m, *v, apply_wanted(c, SAY("begins ", op_kind_text(k->op), c->detail[0] ? " " : "", c->detail)).text);
 	}
@@ -277,6 +278,8 @@ int apply_volume_change(struct model *m, const struct command *c, struct err *re
 
 	if (rc == 0)
 		rc = change_all(m, &all, change_by(c->kind, OP_KIND_INVALID), c, ret_err);
+	if (rc == 0 && c->kind == CMD_SNAPSHOT_REVERT && !c->pool[0])
+		memory_reverted(m, model_guest(m, c->name), c->detail);
 	vec_free(&all);
 	return rc;
 }
@@ -291,6 +294,7 @@ static void give_up(struct model *m, struct volume *v, const struct change *k, c
 static void change_failed(struct model *m, struct volume *v, const struct change *k, const char *why)
 {
 	give_up(m, v, k, why);
+	memory_disk_changes(m, v);
 	if (k->op == OP_VOLUME_RENAME)
 		install_disk_failed(m, v);
 	if (v->task->kind == OP_SNAPSHOT_CREATE)

@@ -60,6 +60,8 @@ static int check_volume(const struct model *m, const struct guest *def, size_t i
 		return err_set(ret_err, -ENOENT,
 			       "define %s: volume %s/%s does not exist: create it first", def->name,
 			       v->pool, v->name);
+	if (volume->memory)
+		return err_set(ret_err, -EINVAL, "define %s: volume %s/%s holds saved memory", def->name, v->pool, v->name);
 	if (volume->state != VOLUME_READY)
 		return err_set(ret_err, -ENOENT, "define %s: volume %s/%s is %s, not ready",
 			       def->name, v->pool, v->name, volume_state_text(volume->state));
@@ -172,6 +174,8 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 	definition_take(g, c->guest);
 	g->defined = m->level >= 6 ? m->index : 0;
 	lookup_add_guest(m, g);
+	if (g->saved && !memory_fits(g->saved->machine, g))
+		memory_drop(m, g, "the new definition takes something away");
 	guest_keep_sum(g, c->sum);
 	guest_note(m, g, apply_signed(m, c, "defined").text);
 	return 0;
@@ -188,6 +192,7 @@ int apply_guest_undefine(struct model *m, const struct command *c, struct err *r
 	if (g->state != GUEST_HELD && (g->state != GUEST_STOPPED || g->desired != DESIRED_STOPPED))
 		return err_set(ret_err, -EBUSY, "undefine %s: it is %s: stop it first", g->name,
 			       guest_state_text(g->state));
+	memory_forget_guest(m, g);
 	install_forget(m, g);
 	event_add(m, g->name, apply_signed(m, c, "undefined").text);
 	lookup_remove_guest(m, g);

@@ -49,6 +49,12 @@ void definition_advance(struct model *m, struct guest *g)
 		settle(m, g, g->next, g->next);
 }
 
+void definition_resume(struct model *m, struct guest *g, const struct guest *machine)
+{
+	keep(&g->change.then, g);
+	settle(m, g, machine, g->change.then);
+}
+
 void machine_changed(struct model *m, struct guest *g, const struct operation *op,
 		     const struct command *c)
 {
@@ -127,7 +133,7 @@ static int check_change(const struct model *m, const struct guest *g, const stru
 
 	if (rc < 0)
 		return rc;
-	if (g->change.now)
+	if (g->change.now || g->saving || g->loading)
 		return err_set(ret_err, -EBUSY, "another change of %s is under way: try again",
 			       g->name);
 	if (g->defined > c->size || g->owner.epoch != c->epoch)
@@ -164,6 +170,8 @@ int apply_guest_change(struct model *m, const struct command *c, struct err *ret
 	if (rc < 0)
 		return rc;
 	g->change.failed[0] = '\0';
+	if (g->saved && !memory_fits(g->saved->machine, c->guest))
+		memory_drop(m, g, "the change takes something away");
 	if (c->devices)
 		order_change(m, g, c->guest);
 	else
@@ -222,6 +230,7 @@ int apply_guest_rename(struct model *m, const struct command *c, struct err *ret
 	g->defined = m->index;
 	map_put(m->guests, g->name, g);
 	lookup_add_guest(m, g);
+	memory_drop(m, g, "it has another name");
 	guest_note(m, g, apply_wanted(c, SAY("renamed from ", c->name)).text);
 	return 0;
 }

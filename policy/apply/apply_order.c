@@ -29,6 +29,7 @@ int apply_guest_start(struct model *m, const struct command *c, struct err *ret_
 	g->owner = (struct owner){ c->node, c->incarnation, m->index };
 	g->wanted_node = 0;
 	g->layout = m->level >= 6 ? LAYOUT_NEWEST : 0;
+	memory_granted(m, g);
 	install_granted(g);
 	operation_order(m, g, OP_START, &g->owner);
 	return guest_happens(m, g, EV_GRANTED, c->reason, ret_err);
@@ -55,6 +56,8 @@ int apply_guest_stop(struct model *m, const struct command *c, struct err *ret_e
 	    g->move.phase == MOVE_SENDING)
 		return err_set(ret_err, -ESTALE, "guest %s is %s: there is nothing to stop",
 			       g->name, guest_state_text(g->state));
+	if (save_for_shutdown(m, g, c))
+		return 0;
 	count_overdue_start(m, g);
 	operation_order(m, g, c->stop_now ? OP_KILL : OP_STOP, &g->owner);
 	return guest_happens(m, g, EV_STOP_ORDERED, c->reason, ret_err);

@@ -10,6 +10,7 @@
 #include "lost_node.h"
 #include "guest_states.h"
 #include "install.h"
+#include "memory.h"
 #include "node_states.h"
 #include "policy/apply.h"
 
@@ -42,6 +43,8 @@ done_fn machine_changed, machine_not_changed, machine_reset, machine_not_reset;
 /* apply_carry.c: just before the owner changes. */
 void carry_hand_over(struct model *m, const struct guest *g);
 
+/* apply_save.c */
+done_fn save_done, save_failed;
 /* apply_move.c */
 done_fn move_prepared, move_prepare_failed, move_sent, move_send_failed, move_activated,
 	move_activate_failed, move_resumed, move_resume_failed;
@@ -64,6 +67,8 @@ int volume_check_idle(const struct volume *v, struct err *ret_err);
 /* These two leave the order to policy, since an entry of the ledger orders one operation only. A volume in use is not deleted. */
 void volume_create_later(struct model *m, const struct volume *like, const char *name, const char *why);
 void volume_delete_later(struct model *m, struct volume *v, const char *why);
+/* Likewise, if @v holds saved memory that nobody needs any more. */
+void volume_delete_unheld(struct model *m, struct volume *v);
 /* Orders it; @at: whom. Valid until the next one is added. */
 struct operation *volume_operation(struct model *m, struct volume *v, enum op_kind kind, const struct owner *at);
 struct volume *apply_find_volume(const struct model *m, const char *pool, const char *name, struct err *ret_err);

@@ -8,6 +8,7 @@ static void started(struct model *m, struct guest *g, const struct operation *op
 		    const struct command *c)
 {
 	(void)c;
+	memory_release(m, &g->loading);
 	guest_volumes_found(m, g);
 	guest_happens(m, g, EV_RUNS, SAY("runs on ", model_node_name(m, op->node)), NULL);
 }
@@ -17,6 +18,8 @@ static void start_failed(struct model *m, struct guest *g, const struct operatio
 			 const struct command *c)
 {
 	guest_failure(m, g, op->node, true);
+	if (!strcmp(c->detail, COMMAND_MEMORY_UNUSED))
+		g->saved = TAKE_PTR(g->loading);
 	install_start_failed(g);
 	guest_process_gone(
 		m, g, SAY("the start on ", model_node_name(m, op->node), " failed: ", c->text));
@@ -92,6 +95,7 @@ static const struct {
 	[OP_PAUSE] = { paused, not_paused, true },
 	[OP_RESUME] = { resumed, not_resumed, true },
 	[OP_CHANGE] = { machine_changed, machine_not_changed, false },
+	[OP_SAVE] = { save_done, save_failed, false },
 	[OP_RESET] = { machine_reset, machine_not_reset, true },
 	[OP_PREPARE_IN] = { move_prepared, move_prepare_failed, false },
 	[OP_SEND] = { move_sent, move_send_failed, false },
@@ -242,7 +246,7 @@ int apply_report_state(struct model *m, const struct command *c, struct err *ret
 	if (!g)
 		return -ENOENT;
 	now = behind_loss(g);
-	if (!g->owner.node || g->owner.epoch != c->epoch || !stands(now) || g->change.now)
+	if (!g->owner.node || g->owner.epoch != c->epoch || !stands(now) || g->change.now || g->saving)
 		return err_set(ret_err, -ESTALE, "guest %s is %s: that was about another moment",
 			       g->name, guest_state_text(g->state));
 	if (!stands(c->state))

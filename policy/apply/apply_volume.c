@@ -51,6 +51,8 @@ struct volume *apply_find_volume(const struct model *m, const char *pool, const 
 
 int volume_check_idle(const struct volume *v, struct err *ret_err)
 {
+	if (v->holders)
+		return err_set(ret_err, -EBUSY, "volume %s/%s holds saved memory", v->pool, v->name);
 	if (v->state != VOLUME_READY)
 		return err_set(ret_err, -EBUSY, "volume %s/%s is %s, not ready", v->pool, v->name, volume_state_text(v->state));
 	if (v->task)
@@ -277,6 +279,8 @@ static int volume_new(struct model *m, const struct command *c, uint64_t size, s
 	int rc = pool_check_ours(m, c->pool, ret_err);
 
 	v->task = task;
+	if (volume_source(m, v) && !task->at[0])
+		v->copied_with = memory_of_disk(m, volume_source(m, v));
 	if (task && task->thin)
 		STRCPY(v->base, task->from);
 	if (rc == 0)
@@ -422,6 +426,8 @@ static int check_free(const struct model *m, const struct volume *v, struct err 
 	const struct guest *user = model_volume_user(m, v->pool, v->name);
 	const struct volume *copy = model_thin_copy(m, v);
 
+	if (v->holders)
+		return err_set(ret_err, -EBUSY, "volume %s/%s holds saved memory: see SAVED MEMORY in domus-backup(7)", v->pool, v->name);
 	if (user)
 		return err_set(ret_err, -EBUSY, "volume %s/%s belongs to guest %s: undefine that first", v->pool, v->name, user->name);
 	if (copy)
@@ -469,6 +475,12 @@ void volume_delete_later(struct model *m, struct volume *v, const char *why)
 		return;
 	volume_set_state(m, v, VOLUME_DELETING, why);
 	order_delete(m, v, &(struct command){ .wipe = WIPE_ZEROS });
+}
+
+void volume_delete_unheld(struct model *m, struct volume *v)
+{
+	if (v->memory && !v->holders && v->state != VOLUME_CREATING)
+		volume_set_state(m, v, VOLUME_DELETING, "nobody needs this memory any more");
 }
 
 int apply_volume_delete(struct model *m, const struct command *c, struct err *ret_err)
@@ -595,6 +607,8 @@ static void life_done(struct model *m, struct volume *v, const struct operation 
 		volume_set_state(m, v, c->ok ? VOLUME_READY : VOLUME_FAILED, c->ok ? "" : c->text);
 		if (!c->ok)
 			install_disk_failed(m, v);
+		if (op->kind == OP_VOLUME_CREATE)
+			volume_delete_unheld(m, v);
 		return;
 	}
 	volume_remove(m, v, " deleted");

@@ -16,6 +16,8 @@ void definition_take(struct guest *g, const struct guest *def);
 /* apply_machine.c: the guest's process is gone, so the definition for its next start takes over. */
 void definition_advance(struct model *m, struct guest *g);
 
+/* apply_machine.c: the guest runs as @machine, and its present definition waits for the next start. */
+void definition_resume(struct model *m, struct guest *g, const struct guest *machine);
 /* apply_reboot.c: the process of a guest that reboots has ended on @node. */
 void reboot_go_on(struct model *m, struct guest *g, uint32_t node);
 

@@ -4,6 +4,7 @@
 
 #include "definition.h"
 #include "install.h"
+#include "memory.h"
 #include "policy/lookup.h"
 #include "policy/shutdown.h"
 
@@ -49,6 +50,7 @@ static void act_release(struct model *m, struct guest *g)
 	g->ready = false;
 	g->reboots = false;
 	g->layout = 0;
+	memory_process_gone(m, g);
 	definition_advance(m, g);
 }
 

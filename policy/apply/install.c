@@ -41,6 +41,7 @@ int apply_guest_install(struct model *m, const struct command *c, struct err *re
 			       g->name, disk->pool, c->from);
 	if (pool_check_ours(m, disk->pool, ret_err) < 0)
 		return -EINVAL;
+	memory_drop(m, g, "it is installed anew");
 	g->install = (struct installation){ .phase = INSTALL_WAITING, .attempt = 1 };
 	STRCPY(g->install.pool, disk->pool);
 	STRCPY(g->install.disk, disk->name);

@@ -116,6 +116,12 @@ enum rule_then home_checked(struct parse *p, struct spot spot, struct slice word
 	return THEN_HOME;
 }
 
+void saved_check(struct parse *p, struct spot spot, struct slice word)
+{
+	if (word.len != strlen("saved") || memcmp(word.at, "saved", word.len) != 0)
+		parse_error(p, spot, "expected \"saved\" or the end of the line", "shutdown node SET stop|wait saved");
+}
+
 static int64_t number_checked(struct parse *p, struct spot spot, int64_t n, int64_t min, int64_t max, const char *range)
 {
 	if (n >= min && n <= max)

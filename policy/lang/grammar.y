@@ -309,6 +309,8 @@ guests_then:
 	MIGRATE					{ $$ = THEN_MIGRATE; }
 |	STOP					{ $$ = THEN_STOP; }
 |	WAIT					{ $$ = THEN_WAIT; }
+|	STOP WORD				{ saved_check(p, @2, $2); $$ = THEN_STOP_SAVED; }
+|	WAIT WORD				{ saved_check(p, @2, $2); $$ = THEN_WAIT_SAVED; }
 ;
 
 %%

@@ -103,5 +103,6 @@ void resolve_names(struct parse *p);
 
 /* "home" is no reserved word: policies in ledgers may have it as a name. */
 enum rule_then home_checked(struct parse *p, struct spot spot, struct slice word);
+void saved_check(struct parse *p, struct spot spot, struct slice word);
 
 #endif

@@ -164,6 +164,9 @@ fact is a place of its own.
 	asked to stop, and are started elsewhere; or they are asked to stop, and wait for the node. Without such a rule they move. See *node
 	shutdown* in *domus*(8).
 
+*shutdown* *node* _SET_ *stop*|*wait* *saved*
+	The same, but the guests are saved, and go on from their memory (*domus-backup*(7)). A guest that cannot be saved is asked to stop. *saved* is no reserved word.
+
 # WHEN RULES DISAGREE
 
 *domus policy check* finds what contradicts, or cannot be kept by the nodes and guests that there are now, and names both lines: guests

@@ -11,7 +11,7 @@ from typing import Callable, Iterator
 import pytest
 
 from backupkit import Kept, same
-from clusterkit import Cluster
+from clusterkit import Cluster, refusal
 from labkit import Lab, domus, wait_for
 
 
@@ -79,6 +79,28 @@ def test_qemu_ends(cluster: Cluster, guest: Kept) -> None:
     wait_for(lambda: guest.do("show")["state"] == "running" and cluster.processes(guest.name), 30, "no restart")
     guest.again()
     restored(guest)
+
+
+def test_one_moment_on_all_kinds_of_disks(cluster: Cluster) -> None:
+    """The guest writes a counter to one disk and then to the other."""
+    for name in ("second", "ide", "sata", "fixed"):
+        cluster.ask("volume", "create", name, "1028K", "--format", "qcow2")
+    guest = Kept(cluster, "kinds", disks=[{"volume": "kinds"}, {"volume": "second", "iops": 5000}, {"volume": "ide", "bus": "ide"},
+                                          {"volume": "sata", "bus": "sata"}, {"volume": "fixed", "readonly": True}])
+    guest("(while :; do i=$((i+1)); for d in a b; do printf %09d $i >/dev/vd$d; done; touch /began; done) & true")
+    guest.until("ls /began", "/began")
+    for _ in range(5):
+        guest.backup("create")
+        assert int(guest.stored()[:9]) - int(guest.stored("disk1")[:9]) in (0, 1)
+    small = guest.place / "small"
+    small.mkdir()
+    cluster.node("n1").exec("mount", "-t", "tmpfs", "-o", "size=4M", "none", str(small))
+    assert "No space" in str(refusal(lambda: cluster.ask("backup", "create", "kinds", "--to", str(small))))
+    cluster.node("n1").exec("umount", str(small))
+    guest.do("pause")
+    guest.backup("create")
+    restored(guest)
+    guest.do("destroy")
 
 
 def test_node_is_lost(cluster: Cluster, guest: Kept) -> None:

@@ -77,6 +77,7 @@ CHANGES = {
     # test_machine.py tries these.
     *(f"guest {verb}" for verb in "fact disk nic media edit rename clone delete reboot reset".split()),
     *(f"backup {verb}" for verb in "create cancel schedule show verify restore delete".split()),    # see test_backup.py
+    "guest save",    # see test_saved.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.
     *(f"resource {verb}" for verb in "read probe end show define start stop migrate".split())}

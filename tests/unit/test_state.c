@@ -64,6 +64,24 @@ static struct guest *filled_definition(const struct guest *g)
 	return def;
 }
 
+static struct memory filled_memory(const struct guest *g)
+{
+	return (struct memory){ "p", "v", 1, 1, filled_definition(g), 1, true, true, "s", true, 1, 1 };
+}
+
+static void fill_memories(struct guest *g)
+{
+	struct memory **places[] = { &g->saving, &g->saved, &g->loading };
+
+	for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
+		*places[i] = mem_new(struct memory);
+		**places[i] = filled_memory(g);
+	}
+	EMPTY(g->memories);
+	vec_push(&g->memories, filled_memory(g));
+	STRCPY(g->save_failed, "no");
+}
+
 static void fill_guest(struct model *m)
 {
 	struct guest *g = FILLED(struct guest);
@@ -86,6 +104,7 @@ static void fill_guest(struct model *m)
 	EMPTY(g->wants);
 	vec_push(&g->wants, (struct offered){ "uefi" });
 	g->backups = mem_dup(&(struct backups){ "/b", 1, 1, 1, 1, 1, 1, 1, "/c", true, true, 1, "id", "no" }, sizeof(*g->backups));
+	fill_memories(g);
 	g->next = filled_definition(g);
 	g->change.now = filled_definition(g);
 	g->change.then = filled_definition(g);
