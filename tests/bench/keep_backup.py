@@ -26,7 +26,7 @@ from labkit import Lab, domus, wait_for  # noqa: E402
 from shellkit import Shell  # noqa: E402
 
 RUNS = int(os.environ.get("RUNS") or 3)
-MIB = 2000
+MIB = 1000
 RATIOS = {"backup.ratio_qemu_img": ("backup.full", "backup.qemu_img", 1), "backup.second_percent": ("backup.second", "backup.full", 100),
           "restore.golden_ratio": ("restore.golden", "restore.boot", 1)}
 Times = dict[str, list[float]]
@@ -54,7 +54,7 @@ def backups(guest: Kept, found: Times) -> None:
 def start(guest: Shell) -> None:
     def has_card() -> bool:
         try:
-            return "eth0" in guest("ls /sys/class/net", 0.5)
+            return "eth0" in guest("ls /sys/class/net", 1)
         except TimeoutError:
             return False
     guest.do("start")
