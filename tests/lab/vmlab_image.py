@@ -33,11 +33,11 @@ PACKAGES = ("udev", "kmod", "iproute2", "procps", "lvm2", "dmsetup", "qemu-guest
             "corosync", "libcrmservice28", "libsqlite3-0", "libjansson4", "libssl3",
             # what some tests need beyond that: guests, images, reservations, paths, lvm's own locks, a cluster file system
             "qemu-system-x86", "qemu-utils", "bubblewrap", "curl", "sg3-utils", "multipath-tools", "lvm2-lockd", "dlm-controld", "sanlock",
-            "gfs2-utils")
+            "gfs2-utils", "drbd-utils", "swtpm")
 ROOT_MODULES = ("virtio_pci", "virtio_blk", "ext4", "crc32c_generic")
 MODULES = (*ROOT_MODULES, "virtio_scsi", "sd_mod", "virtio_net", "virtio_console", "dm_mod", "dm_thin_pool", "dm_snapshot", "dm_mirror",
            "dm_flakey", "dm_delay", "dm_multipath", "dm_service_time", "dm_log_writes", "softdog", "i6300esb", "dlm", "gfs2", "configfs", "kvm_amd", "kvm_intel",
-           "tun", "bridge", "overlay", "loop")
+           "tun", "bridge", "overlay", "loop", "drbd")
 DISK_SIZE = "2G"
 # Image builds need no protection against a loss of power, and nobody reads manuals in there.
 DPKG_OPTIONS = ("force-unsafe-io", "path-exclude=/usr/share/doc/*", "path-exclude=/usr/share/man/*", "path-exclude=/usr/share/locale/*")
