@@ -16,6 +16,7 @@
 #include "options.h"
 #include "pcmk/exec.h"
 #include "proto/methods.h"
+#include "storage/drbd.h"
 #include "storage/lvm.h"
 #include "store/store.h"
 
@@ -37,9 +38,9 @@ struct agent {
 	struct env env;
 	struct child_runner *children;
 	struct store store;
-	char dm_helper[PATH_MAX], luns_helper[PATH_MAX];
-	struct storage_backend lvm, reserved, iscsi;
-	const struct storage_backend *backends[6]; /* ends with NULL */
+	char dm_helper[PATH_MAX], luns_helper[PATH_MAX], drbd_helper[PATH_MAX];
+	struct storage_backend lvm, drbd, reserved, iscsi;
+	const struct storage_backend *backends[7]; /* ends with NULL */
 	struct storage *storage;
 	struct driver driver;
 	struct fence_runner fence;
@@ -135,6 +136,9 @@ static const struct storage_backend *const *list_backends(struct agent *a)
 	a->iscsi = storage_iscsi;
 	a->iscsi.shared = a->luns_helper;
 	a->backends[4] = &a->iscsi;
+	find_helper("domus-drbd", a->drbd_helper);
+	a->drbd = storage_drbd(a->drbd_helper);
+	a->backends[5] = &a->drbd;
 	return a->backends;
 }
 

@@ -2,6 +2,7 @@
  * Commands: their names, and what they own. */
 #include "command.h"
 
+#include "policy/copies.h"
 #include "policy/lang/lang.h"
 #include "policy/records.h"
 #include "policy/rows.h"
@@ -117,6 +118,7 @@ uint32_t command_level(const struct command *c)
 		c->guest ? record_level(&guest_record, c->guest) : 0,
 		c->policy ? policy_level(c->policy) : 0,
 		is_new_pool(c) ? 4 : 0,
+		c->kind == CMD_POOL_DEFINE && !strcmp(c->detail, COPIES_BACKEND) ? 6 : 0,
 		c->kind == CMD_REPORT_ENDED && c->cause == END_NODE_DOWN ? 5 : 0,
 	};
 	uint32_t level = 0;

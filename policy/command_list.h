@@ -28,8 +28,8 @@ COMMAND(NODE_CONFIRM_OFF, node_confirm_off, "node-confirm-off", 0, "node incarna
 /* name: the fence agent, "": none; trust, size and text as in FENCE_TRIED */
 COMMAND(NODE_FENCE_SET, node_fence_set, "node-fence-set", 0,
 	"node name params power_on trust size text")
-/* detail: the backend; text: its path */
-COMMAND(POOL_DEFINE, pool_define, "pool-define", 0, "name detail text")
+/* detail: the backend; text: its path; of a replicated pool node, executor: its holders, params: their secret */
+COMMAND(POOL_DEFINE, pool_define, "pool-define", 0, "name detail text node executor params")
 /* policy repeats these two when the node that was to do it is lost */
 COMMAND(VOLUME_CREATE, volume_create, "volume-create", 0, "pool name size format sparse shared")
 COMMAND(VOLUME_DELETE, volume_delete, "volume-delete", 0, "pool name size wipe")
@@ -191,6 +191,10 @@ COMMAND(REPORT_OFFERS, report_offers, "report-offers", 6, "node offers")
 COMMAND(SPARE_CLAIM, spare_claim, "spare-claim", 6, "pool name epoch")
 /* executors; the spare file of that epoch is removed */
 COMMAND(SPARE_GONE, spare_gone, "spare-gone", 6, "pool name epoch")
+/* executors; epoch: the turn at which DRBD knew the node's copy to be bad; 0: the other holder wants to write without it */
+COMMAND(COPY_STALE, copy_stale, "copy-stale", 6, "pool name node epoch")
+/* executors; epoch: the turn at which the other holder saw both copies equal */
+COMMAND(COPY_GOOD, copy_good, "copy-good", 6, "pool name node epoch")
 /* people; the stopped guest is being installed from its next start on; from: the ISO with its answers, or "" */
 COMMAND(GUEST_INSTALL, guest_install, "guest-install", 6, "name from")
 

@@ -468,7 +468,7 @@ struct volume {
 	 * since which that is so, and the epoch of all their tickets
 	 */
 	uint64_t shared;
-	bool medium;			/* an ISO: it is @shared, and no guest writes it; since level 6 */
+	bool medium;			/* an ISO: it is @shared unless it is replicated, and no guest writes it; since level 6 */
 	VEC(struct snapshot) snapshots;	/* the newest last */
 	uint32_t site;			/* in which of its pool's sites it lies (sites.h); 0: not known; since level 5 */
 	uint64_t plugged;		/* index at which a running guest got it last: the least epoch of its tickets; since level 6 */
@@ -483,6 +483,13 @@ struct volume {
 	bool memory;			/* it holds saved memory, and goes with the last of its @holders; since level 6 */
 	uint32_t holders;
 	uint64_t copied_with;		/* it is an unchanged copy of a disk that the memory of this index belongs to */
+	/* Of a replicated volume (policy/copies.h); since level 6 */
+	struct {
+		uint32_t port;
+		uint32_t stale;		/* the node whose copy may lack writes; 0: both are good */
+		uint32_t deleted;	/* the node that has deleted its copy already */
+		uint64_t made, turn;	/* indexes of its creation, and of the last report about a copy */
+	} copies;
 	uint32_t per_cent;		/* of what is being done to it */
 	struct volume_task *task;	/* owned; NULL: nothing beyond what @state says */
 };
@@ -510,6 +517,11 @@ struct pool {
 	char path[MODEL_PATH_MAX];
 	uint64_t total, free;		/* bytes of its place, as a node last told; 0: none has */
 	struct pool_lock lock;
+	/* The two nodes of a replicated pool, else zero; since level 6 */
+	struct {
+		uint32_t first, second;
+		char secret[40];	/* of their links: never in an event, a reason or a reply */
+	} holders;
 	char identity[128];		/* what its place itself says that it is (storage/backend.h); "": not told; since level 5 */
 	VEC(struct pool_sight) sights;	/* of the nodes that have looked; since level 5 */
 };

@@ -30,6 +30,9 @@ test_nic.may := arena hypervisor
 policy.units += install
 test_install.may := arena hypervisor
 
+policy.units += copies
+test_copies.may := arena
+
 policy.units += manager
 test_manager.may := arena
 

@@ -2,6 +2,8 @@
  * Which nodes reach which volumes. */
 #include "sites.h"
 
+#include "policy/copies.h"
+
 const struct pool_sight *sites_sight(const struct pool *p, uint32_t node)
 {
 	const struct pool_sight *s;
@@ -43,6 +45,8 @@ bool sites_reach(const struct model *m, const struct volume *v, uint32_t node)
 	const struct pool *p = model_pool(m, v->pool);
 	const struct pool_sight *s = p ? sites_sight(p, node) : NULL;
 
+	if (p && p->holders.first)
+		return copies_is_good(p, v, node);
 	return !s || (s->site && s->site != v->spare.site &&
 		      (s->site == v->site || !sites_count(m, p, v->site)));
 }
@@ -64,6 +68,8 @@ uint32_t sites_finder(const struct model *m, const struct volume *v)
 {
 	const struct pool *p = model_pool(m, v->pool);
 
+	if (p && p->holders.first)
+		return v->copies.stale ? copies_peer(p, v->copies.stale) : p->holders.first;
 	for (size_t i = 0; p && v->site && i < p->sights.n; i++) {
 		const struct pool_sight *s = &p->sights.v[i];
 

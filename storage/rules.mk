@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 ROOMS += storage
 storage.dir := storage
-storage.inner := lvm image
+storage.inner := lvm image drbd
 storage.may := base
 storage.pkg := jansson
 storage.units := storage storage_dir storage_marks storage_sim storage_image storage_net secrets tool_file lvm_report lvm lvm_use lvm_guard dm_client lvm_look
@@ -31,3 +31,11 @@ PROGRAMS += domus-luns
 domus-luns.main := storage/iscsi/main.c
 domus-luns.may := base iscsi
 domus-luns.install := sbin
+
+# The kernel's DRBD calls a program.
+PROGRAMS += domus-drbd
+domus-drbd.main := storage/drbd/main.c
+domus-drbd.may := base storage policy
+domus-drbd.install := sbin
+storage.units += drbd_state
+MANUALS += storage/copies.7.scd

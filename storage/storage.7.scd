@@ -244,4 +244,4 @@ several pools for more. On file systems that cannot allocate space ahead, creati
 
 # SEE ALSO
 
-*domus*(8)
+*domus*(8); *domus-copies*(7) for pools of the kind *drbd*

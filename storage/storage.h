@@ -9,6 +9,7 @@
 #include "base/child.h"
 #include "base/env.h"
 #include "base/err.h"
+#include "base/hosts.h"
 #include "base/table.h"
 #include "base/vec.h"
 
@@ -27,6 +28,19 @@ enum access_mode {
 };
 TABLE_DECLARE(access_mode, enum access_mode); /* "not-in-use", "private", "shared" */
 
+/* This node's copy of a replicated volume (drbd.h), as the ledger has it. All zero for other volumes. */
+struct storage_copy {
+	uint32_t port;
+	bool stale;
+	uint64_t size;
+	char label[48]; /* NODE.REST; only the other copy has the same REST, also among deleted volumes and other clusters */
+};
+
+/* How the two copies reach each other. */
+struct storage_link {
+	char own[HOST_TEXT_MAX], peer[HOST_TEXT_MAX], secret[64];
+};
+
 /* The right to use a volume on this node. A plain value. @epoch is the ledger index of the grant;
  * of two tickets the higher epoch wins. Guests that share a volume have one ticket on each node. */
 struct ticket {
@@ -35,6 +49,7 @@ struct ticket {
 	uint64_t epoch;
 	enum access_mode mode;
 	char stored[8]; /* the volume's format, "raw" or "qcow2": a file of its name with another ending is not it; "": not known */
+	struct storage_copy copy;
 };
 
 /* One pool's place. @path: the folder of a `dir` pool (absolute). */
@@ -86,6 +101,7 @@ enum storage_op {
 	STORAGE_SPACE,
 	STORAGE_WATCH,
 	STORAGE_IDENTIFY,
+	STORAGE_TEND, /* volume, size, copy, link: the copy is set up and seeks the other one. A stale one that is missing is made */
 	STORAGE_OP_MAX
 };
 
@@ -121,6 +137,8 @@ struct storage_work {
 	char file[STORAGE_PATH_MAX];
 	struct storage_source from;
 	enum storage_wipe wipe;
+	struct storage_copy copy;
+	struct storage_link link;
 	bool remains; /* of REMOVE: only what a creation has left half made goes; a whole volume stays (-ENOENT) */
 };
 

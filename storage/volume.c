@@ -11,6 +11,7 @@ static const char *const under_way[STORAGE_OP_MAX] = {
 	[STORAGE_SNAPSHOT] = "kept",       [STORAGE_SNAPSHOT_REMOVE] = "rid of a snapshot",
 	[STORAGE_REVERT] = "reverted",     [STORAGE_EXPORT] = "copied",
 	[STORAGE_ROOM] = "given more room", [STORAGE_SNAPSHOT_COPIED] = "kept",
+	[STORAGE_TEND] = "connected",
 };
 
 int storage_check_free(const struct pool *pool, const char *volume, struct err *ret_err)

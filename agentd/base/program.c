@@ -20,6 +20,7 @@ const struct program_info programs[PROGRAM_MAX] = {
 	[PROGRAM_XZ] = ROW("/usr/bin/", "xz", "xz-utils"),
 	[PROGRAM_ZSTD] = ROW("/usr/bin/", "zstd", "zstd"),
 	[PROGRAM_LVM] = ROW("/sbin/", "lvm", "lvm2"),
+	[PROGRAM_DRBD] = ROW("/sbin/", "drbdmeta", "drbd-utils"),
 	[PROGRAM_FENCE] = ROW("/usr/sbin/", "fence_ipmilan", "fence-agents"),
 };
 

@@ -12,6 +12,7 @@ enum program {
 	PROGRAM_XZ,
 	PROGRAM_ZSTD,
 	PROGRAM_LVM,
+	PROGRAM_DRBD,
 	PROGRAM_FENCE, /* one agent stands for its package */
 	PROGRAM_MAX
 };

@@ -33,6 +33,7 @@ enum cli_option {
 	OPT_LVM,
 	OPT_NBD,
 	OPT_ISCSI,
+	OPT_DRBD,
 	OPT_RESERVATIONS,
 	OPT_FOLLOW,
 	OPT_AFTER,

@@ -51,8 +51,13 @@ void volume_add_format(const struct cli *cli, json_t *params)
 void volume_state_out(struct buf *out, const json_t *volume)
 {
 	const char *reason = cli_str(volume, "reason"), *doing = cli_str(volume, "doing");
+	json_t *copy;
+	size_t i;
 
 	buf_str(out, cli_str(volume, "state"));
+	json_array_foreach(json_object_get(volume, "copies"), i, copy)
+		if (!strcmp(cli_str(volume, "state"), "ready"))
+			buf_printf(out, ", %s on %s", cli_str(copy, "state"), cli_str(copy, "node"));
 	if (*doing)
 		buf_printf(out, ", %s", doing);
 	if (cli_int(volume, "per_cent"))
@@ -338,7 +343,7 @@ static int run_pool_create(struct cli *cli)
 	static const struct {
 		enum cli_option option;
 		const char *backend;
-	} kinds[] = { { OPT_LVM, "lvm" }, { OPT_NBD, "nbd" }, { OPT_ISCSI, "iscsi" } };
+	} kinds[] = { { OPT_LVM, "lvm" }, { OPT_DRBD, "drbd" }, { OPT_NBD, "nbd" }, { OPT_ISCSI, "iscsi" } };
 	const char *path = cli->n_args == 2 ? cli->args[1] : NULL, *backend = NULL;
 	int places = path != NULL;
 	char done[160];
@@ -350,7 +355,7 @@ static int run_pool_create(struct cli *cli)
 			places++;
 		}
 	if (places != 1)
-		return cli_error(cli, EXIT_USAGE, "pool create: one place is wanted: a folder's path, or --lvm, --nbd or --iscsi with theirs");
+		return cli_error(cli, EXIT_USAGE, "pool create: one place is wanted: a folder's path, or --lvm, --drbd, --nbd or --iscsi with theirs");
 	if (cli_flag(cli, OPT_RESERVATIONS) && !cli_flag(cli, OPT_LVM))
 		return cli_error(cli, EXIT_USAGE, "pool create: --reservations goes with --lvm");
 	if (cli_flag(cli, OPT_RESERVATIONS))
@@ -453,7 +458,7 @@ const struct cli_verb cli_pool_verbs[] = {
 	{ "list", "", 0, 0, OPT(CURRENT), "all pools, and how full they are", run_pool_list, 0 },
 	{ "show", "POOL", 1, 1, OPT(CURRENT), "one pool", run_pool_show, 0 },
 	{ "check", "POOL", 1, 1, 0, "whether what lies there is what the ledger says", run_pool_check, 0 },
-	{ "create", "NAME [PATH]", 1, 2, OPT(LVM) | OPT(RESERVATIONS) | OPT(NBD) | OPT(ISCSI), "a pool of files in a folder that all nodes see, of logical volumes, or of a server's disks",
+	{ "create", "NAME [PATH]", 1, 2, OPT(LVM) | OPT(RESERVATIONS) | OPT(DRBD) | OPT(NBD) | OPT(ISCSI), "a pool of files in a folder that all nodes see, of logical volumes, or of a server's disks",
 	  run_pool_create, 0 },
 	{ "delete", "POOL", 1, 1, 0, "forget a pool that has no volumes", run_pool_delete, 0 },
 	{ 0 }

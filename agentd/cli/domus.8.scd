@@ -523,6 +523,9 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 	A pool of logical volumes in a volume group that is there already, on disks that all nodes reach. Read about it in
 	*domus-storage*(7) before: no other tool may change the group while the cluster runs.
 
+*pool create* _NAME_ *--drbd* _GROUP_:_NODE_,_NODE_
+	A pool of replicated volumes: each of the two nodes keeps a copy in its own volume group of that name. See *domus-copies*(7).
+
 *pool create* _NAME_ *--nbd* _HOST_[:_PORT_], *pool create* _NAME_ *--iscsi* _PORTAL_[:_PORT_]/_TARGET_
 	A pool of the disks that a server in the network has, which has to answer. The cluster adopts them, and neither makes nor deletes any. *domus-storage*(7) says
 	what that server has to do, and where each node keeps passwords and certificates for it.

@@ -21,6 +21,7 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_ON] = { "--on", "NODE", "on this node" },
 	[OPT_LVM] = { "--lvm", "GROUP", "of logical volumes, in this volume group on disks that all nodes reach" },
 	[OPT_NBD] = { "--nbd", "HOST[:PORT]", "of the exports of this NBD server" },
+	[OPT_DRBD] = { "--drbd", "GROUP:NODE,NODE", "of volumes with a copy on each of two nodes" },
 	[OPT_ISCSI] = { "--iscsi", "PORTAL[:PORT]/TARGET", "of the LUNs of this iSCSI target" },
 	[OPT_RESERVATIONS] = { "--reservations", NULL, "the group's disks refuse writes of nodes that count as off" },
 	[OPT_FOLLOW] = { "--follow", NULL, "go on with what happens from now on" },

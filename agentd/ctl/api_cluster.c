@@ -191,6 +191,7 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 	while ((n = map_next(engine_model(api->engine)->nodes, &it)))
 		fence_alarm(api, &s, n, j);
 	api_backup_alarms(api, j);
+	api_copies_alarms(engine_model(api->engine), j);
 	pool_alarms(engine_model(api->engine), j);
 	jsonw_array_end(j);
 }

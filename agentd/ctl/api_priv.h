@@ -97,4 +97,9 @@ int api_order_parse(const char *text, struct command_id *ret_id);
 /* The key "installation", for a guest that Domus installs or has installed. */
 void api_installation_json(struct jsonw *j, const struct guest *g);
 
+/* api_copies.c. define: adds the holders that its path names, and a new secret, to CMD_POOL_DEFINE. */
+void api_copies_define(struct api *api, struct command *c);
+void api_copies_json(const struct model *m, const struct volume *v, struct jsonw *j);
+void api_copies_alarms(const struct model *m, struct jsonw *j);
+
 #endif

@@ -2,6 +2,7 @@
  * Methods about pools and volumes. */
 #include "api_priv.h"
 
+#include "policy/copies.h"
 #include "policy/sites.h"
 #include "base/mem.h"
 
@@ -19,6 +20,7 @@ static const struct pool_kind {
 	{ "dir", true, "pool: \"path\" must be absolute" },
 	{ "lvm", false, "pool: \"path\" must be the name of a volume group" },
 	{ "lvm-reserved", false, "pool: \"path\" must be the name of a volume group" },
+	{ COPIES_BACKEND, false, "pool: \"path\" must be GROUP:NODE,NODE" },
 	{ "nbd", false, "pool: \"path\" must be HOST[:PORT] of an NBD server" },
 	{ "iscsi", false, "pool: \"path\" must be PORTAL[:PORT]/TARGET of an iSCSI server" },
 };
@@ -36,10 +38,12 @@ static const struct pool_kind *pool_kind_of(const struct call *call)
 
 static void order_pool(struct api *api, struct call *call)
 {
-	struct command c = api_command(api, call, CMD_POOL_DEFINE);
+	_cleanup_(command_free) struct command c = api_command(api, call, CMD_POOL_DEFINE);
 
 	STRCPY(c.detail, pool_kind_of(call)->backend);
 	STRCPY(c.text, call->params.path);
+	if (!strcmp(c.detail, COPIES_BACKEND))
+		api_copies_define(api, &c);
 	api_order(api, call, &c);
 }
 
@@ -96,7 +100,7 @@ void api_pool_create(void *ctx, struct call *call)
 	int r;
 
 	if (!kind) {
-		call_fail(call, REPLY_BAD_REQUEST, "pool: \"backend\" must be \"dir\", \"lvm\", \"lvm-reserved\", \"nbd\" or \"iscsi\"");
+		call_fail(call, REPLY_BAD_REQUEST, "pool: \"backend\" must be \"dir\", \"lvm\", \"lvm-reserved\", \"drbd\", \"nbd\" or \"iscsi\"");
 		return;
 	}
 	if ((call->params.path[0] == '/') != kind->folder) {
@@ -257,7 +261,7 @@ static const char *reserved_by_lvm(const char *name)
 bool api_volume_name_ok(struct api *api, struct call *call, const char *pool, const char *name)
 {
 	const struct pool *p = model_pool(engine_model(api->engine), pool);
-	const char *word = p && !strncmp(p->backend, "lvm", 3) ? reserved_by_lvm(name) : NULL;
+	const char *word = p && (p->holders.first || !strncmp(p->backend, "lvm", 3)) ? reserved_by_lvm(name) : NULL;
 
 	if (word)
 		call_fail(call, REPLY_REFUSED, "volume %s/%s: lvm reserves names that %s \"%s\": choose another name", pool, name,
@@ -348,6 +352,7 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 	jsonw_object(j);
 	jsonw_kv_str(j, "access", volume_access_text(volume_access_by(&users, v->shared != 0)));
 	jsonw_kv_str(j, "base", v->base[0] ? v->base : NULL);
+	api_copies_json(m, v, j);
 	jsonw_kv_str(j, "doing", doing(v));
 	jsonw_kv_str(j, "format", v->format[0] ? v->format : "raw");
 	jsonw_kv_str(j, "guest", g ? g->name : NULL);

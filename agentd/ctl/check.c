@@ -3,6 +3,7 @@
  * matters, and what to do. */
 #include "check_priv.h"
 
+#include "policy/copies.h"
 #include "base/mem.h"
 #include "policy/lookup.h"
 #include "policy/nic.h"
@@ -338,6 +339,10 @@ static void check_pools(const struct check_facts *f, findings *ret)
 	char about[2 * MODEL_NAME_MAX];
 
 	for (size_t i = 0; i < f->n_pools; i++) {
+		const struct pool *p = model_pool(f->model, f->pools[i].name);
+
+		if (p && p->holders.first && !copies_peer(p, f->status->node))
+			continue;
 		snprintf(about, sizeof(about), "pool %s", f->pools[i].name);
 		if (f->pools[i].err.code)
 			finding_add(ret, &advice, about, "this node does not see it: %s", f->pools[i].err.text);
@@ -365,7 +370,7 @@ static void (*const checks[])(const struct check_facts *, findings *) = {
 	check_current, check_corosync, check_crypto, check_links,  check_ring,
 	check_token,   check_consensus, check_voters, check_joined, check_fence, check_macs,
 	check_versions, check_memory, check_pools,	check_shared, check_host,
-	check_programs,
+	check_programs, check_copies,
 };
 
 void check_all(const struct check_facts *f, findings *ret)

@@ -21,4 +21,7 @@ void check_programs(const struct check_facts *f, findings *ret);
 /* check_ring.c */
 void check_ring(const struct check_facts *f, findings *ret);
 
+/* api_copies.c */
+void check_copies(const struct check_facts *f, findings *ret);
+
 #endif

@@ -2,6 +2,7 @@
  * Programs that this node lacks, as far as it has a use for them. */
 #include "check_priv.h"
 
+#include "policy/copies.h"
 #include "base/program.h"
 
 #include <string.h>
@@ -19,6 +20,7 @@ static const struct {
 	[PROGRAM_XZ] = { SEVERITY_NOTE, "this node cannot read or write .xz images", NULL },
 	[PROGRAM_ZSTD] = { SEVERITY_NOTE, "this node cannot read or write .zst images", NULL },
 	[PROGRAM_LVM] = { SEVERITY_ERROR, "this node cannot use volume groups", "lvm" },
+	[PROGRAM_DRBD] = { SEVERITY_WARNING, "this node cannot hold copies", COPIES_BACKEND },
 	[PROGRAM_FENCE] = { SEVERITY_NOTE, "a fence device cannot be set without its agent", NULL },
 };
 

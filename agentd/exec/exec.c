@@ -326,6 +326,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	lives_follow(x);
 	node_down_follow(x);
 	tell_pools(x);
+	keeper_watch(x);
 	if (!x->synced)
 		volumes_release_strange(x);
 	drop_finished(x);
@@ -379,6 +380,7 @@ struct exec *exec_new(const struct exec_conf *conf)
 	x->jobs = map_new(NULL);
 	x->backups = map_new(free);
 	x->ended = map_new(free);
+	x->kept = map_new(free);
 	x->taken_down = map_new(free);
 	x->confirmed = map_new(free);
 	x->markings = map_new(free);
@@ -403,6 +405,8 @@ void exec_free(struct exec *x)
 		release_free(x->releases.v[--x->releases.n]);
 	vec_free(&x->releases);
 	env_cancel(&x->conf.env, &x->remap);
+	env_cancel(&x->conf.env, &x->keeper_timer);
+	map_free(x->kept);
 	env_cancel(&x->conf.env, &x->offers_timer);
 	space_free(x);
 	devices_free(x);

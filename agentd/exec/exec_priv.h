@@ -122,6 +122,8 @@ struct exec {
 	char mending[MODEL_NAME_MAX];	/* the guest whose ejected devices are being plugged in; its jobs wait */
 	struct map *backups;		/* guest -> struct backup_run */
 	struct env_timer *backups_timer;
+	struct map *kept;		/* port -> struct kept */
+	struct env_timer *keeper_timer;
 	struct env_timer *offers_timer;
 	int64_t offers_wait_us;
 	char own_key[STREAM_KEY_SIZE];	/* as the driver offers it */
@@ -171,6 +173,10 @@ void space_watch(struct exec *x);		/* from now on, if it does not yet */
 /* What one node does for all, who see the same places: this is the first that could work at volumes. */
 bool space_is_ours(const struct exec *x, const struct pool *p);	/* of the nodes that have @p; NULL: of all */
 void space_free(struct exec *x);		/* after the storage has forgotten what is under way */
+
+/* keeper.c */
+void keeper_watch(struct exec *x);		/* for as long as this node is a holder of a replicated pool */
+struct storage_copy keeper_copy(const struct exec *x, const struct volume *v);	/* @v may be NULL */
 
 /* lives.c */
 void lives_follow(struct exec *x);		/* the model has changed, or the gate is open again */

@@ -210,6 +210,7 @@ static bool begin_work(struct job *j, const struct volume *v, bool in_use)
 	if (j->op.kind != OP_VOLUME_CREATE)
 		STRCPY(w.stored, stored_as(v));
 	row_of(j)->describe(v, v->task, &w);
+	w.copy = keeper_copy(j->x, v);
 	if (j->paths.n)
 		STRCPY(w.from.path, j->paths.v[0]);
 	if (volume_source(j->x->conf.model, v))

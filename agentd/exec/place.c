@@ -84,8 +84,19 @@ static bool same_server(enum net_kind kind, const char *a, const char *b)
 				 : !strcmp(one.host, other.host) && one.port == other.port;
 }
 
+/* The holders of a replicated pool change their groups without the lock of a shared one. */
+static bool is_group_of(const char *backend, const char *group, const char *other,
+			const char *place)
+{
+	return same_kind(backend, "lvm") && !strcmp(other, "drbd") &&
+	       strcspn(place, ":") == strlen(group) && !strncmp(place, group, strlen(group));
+}
+
 static bool is_at(const struct pool *p, const struct pool_conf *conf)
 {
+	if (is_group_of(p->backend, p->path, conf->backend, conf->path) ||
+	    is_group_of(conf->backend, conf->path, p->backend, p->path))
+		return true;
 	if (!same_kind(p->backend, conf->backend))
 		return false;
 	return !strcmp(p->path, conf->path) ||

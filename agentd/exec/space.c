@@ -2,6 +2,7 @@
  * How full the pools are: one node measures now and then, and tells the others when it has changed. */
 #include "exec_priv.h"
 
+#include "policy/copies.h"
 #include "policy/sites.h"
 
 #include <stdlib.h>
@@ -13,6 +14,8 @@ static bool lacks(const struct node *n, const struct pool *p)
 {
 	const struct pool_sight *sight = p ? sites_sight(p, n->id) : NULL;
 
+	if (p && p->holders.first)
+		return !copies_peer(p, n->id);
 	return sight && !sight->site;
 }
 

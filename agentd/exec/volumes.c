@@ -148,7 +148,7 @@ bool volumes_is_shared(const struct exec *x, const struct ticket *t)
 struct ticket volumes_ticket(const struct exec *x, const char *pool, const char *name, uint64_t epoch, enum access_mode mode)
 {
 	const struct volume *v = model_volume(x->conf.model, pool, name);
-	struct ticket t = { .node = x->node, .epoch = epoch, .mode = mode };
+	struct ticket t = { .node = x->node, .epoch = epoch, .mode = mode, .copy = keeper_copy(x, v) };
 
 	if (v && v->plugged > epoch)
 		t.epoch = v->plugged;

@@ -215,11 +215,25 @@ static int read_node(struct reading *r, json_t *item, void *owner)
 
 static const struct key pool_keys[] = {
 	{ "name", NAME, true },
+	{ "holders", KEY_ARRAY, 0, 2, false },
 	{ "seen", KEY_ARRAY, 0, MODEL_MEMBERS_MAX, true },
 	{ 0 },
 };
 static const struct key sight_keys[] = { { "node", NAME, true }, { "site", SITE, true }, { 0 } };
-static const struct key disk_keys[] = { { "pool", NAME, true }, { "site", SITE, false }, { 0 } };
+static const struct key disk_keys[] = {
+	{ "pool", NAME, true }, { "site", SITE, false }, { "stale", NAME, false }, { 0 }
+};
+static const struct key holder_keys[] = { { "node", NAME, false }, { 0 } };
+
+/* A holder that has left the cluster has no name. */
+static int read_holder(struct reading *r, json_t *item, void *pool)
+{
+	struct pool *p = pool;
+	uint32_t *node = p->holders.first ? &p->holders.second : &p->holders.first;
+
+	p->holders.second = *node = UINT32_MAX;
+	return json_object_size(item) ? read_node_name(r, item, "node", node) : 0;
+}
 
 static int read_sight(struct reading *r, json_t *item, void *pool)
 {
@@ -240,7 +254,8 @@ static int read_pool(struct reading *r, json_t *item, void *owner)
 	p = mem_new(struct pool);
 	STRCPY(p->name, name);
 	map_put(r->m->pools, p->name, p);
-	return read_each(r, item, "seen", sight_keys, read_sight, p);
+	return read_each(r, item, "seen", sight_keys, read_sight, p)
+		       ?: read_each(r, item, "holders", holder_keys, read_holder, p);
 }
 
 /* Its name is made up: only a disk's format and its site matter to a plan. */
@@ -263,11 +278,13 @@ static struct volume *add_disk(struct reading *r, struct guest *g, const char *p
 static int read_disk(struct reading *r, json_t *item, void *guest)
 {
 	const char *pool = key_text(item, "pool", "");
+	struct volume *v;
 
 	if (!model_pool(r->m, pool))
 		return FAULT(r, "there is no such \"pool\": %s", pool);
-	add_disk(r, guest, pool)->site = (uint32_t)key_number(item, "site", 0);
-	return 0;
+	v = add_disk(r, guest, pool);
+	v->site = (uint32_t)key_number(item, "site", 0);
+	return read_node_name(r, item, "stale", &v->copies.stale);
 }
 
 static int read_disks(struct reading *r, json_t *item, struct guest *g)

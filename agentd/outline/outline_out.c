@@ -100,13 +100,15 @@ static void disks_out(struct jsonw *j, const struct model *m, const struct guest
 
 	vec_each(used, &g->volumes) {
 		const struct pool *p = model_pool(m, used->pool);
-		const struct volume *v = p && sites_differ(m, p) ? model_volume(m, used->pool, used->name) : NULL;
+		const struct volume *v = p && (p->holders.first || sites_differ(m, p)) ? model_volume(m, used->pool, used->name) : NULL;
 
 		if (!v)
 			continue;
 		item_begin(j, "disks", &count);
 		jsonw_kv_str(j, "pool", v->pool);
 		jsonw_kv_u64(j, "site", v->site);
+		if (model_node(m, v->copies.stale))
+			jsonw_kv_str(j, "stale", model_node_name(m, v->copies.stale));
 		jsonw_object_end(j);
 	}
 	if (count)
@@ -130,6 +132,23 @@ static void sights_out(struct jsonw *j, const struct model *m, const struct pool
 	jsonw_array_end(j);
 }
 
+static void holders_out(struct jsonw *j, const struct model *m, const struct pool *p)
+{
+	const uint32_t holders[] = { p->holders.first, p->holders.second };
+
+	if (!holders[0])
+		return;
+	jsonw_key(j, "holders");
+	jsonw_array(j);
+	for (size_t i = 0; i < ARRAY_SIZE(holders); i++) {
+		jsonw_object(j);
+		if (model_node(m, holders[i]))
+			jsonw_kv_str(j, "node", model_node_name(m, holders[i]));
+		jsonw_object_end(j);
+	}
+	jsonw_array_end(j);
+}
+
 static void pools_out(struct jsonw *j, const struct model *m)
 {
 	struct map_iter it = { 0 };
@@ -137,9 +156,10 @@ static void pools_out(struct jsonw *j, const struct model *m)
 	size_t count = 0;
 
 	while ((p = map_next(m->pools, &it))) {
-		if (!sites_differ(m, p))
+		if (!p->holders.first && !sites_differ(m, p))
 			continue;
 		item_begin(j, "pools", &count);
+		holders_out(j, m, p);
 		jsonw_kv_str(j, "name", p->name);
 		sights_out(j, m, p);
 		jsonw_object_end(j);

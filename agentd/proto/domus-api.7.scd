@@ -105,7 +105,8 @@ A guest
 	what it will be. _desired_ is running (the default), stopped or paused.
 
 A pool
-	{name, seen:[{node, site}]}. Only pools that are not the same on all nodes are listed, and only their _disks_. Nodes with equal _site_ share one folder or
+	{name, seen:[{node, site}]}. A replicated pool also has holders:[{node}], and a disk of it may name a node as _stale_.
+	Only pools that are not the same on all nodes are listed, and only their _disks_. Nodes with equal _site_ share one folder or
 	volume group; 0 means that the node lacks the pool. A guest runs only on nodes that have the sites of its disks.
 
 _facts_ are {name:value}: true, false, a whole number, or a text as *domus node set* takes it. _needs_ are {name:number}. _policy_ is the text of the rules. From _level_ 5

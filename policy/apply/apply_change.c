@@ -190,6 +190,8 @@ static int check_one(const struct model *m, const struct volume *v, const struct
 	const struct guest *g = v->shared ? runs_with(m, v) : NULL;
 	int rc = volume_check_idle(v, ret_err);
 
+	if (rc == 0)
+		rc = copies_refuse(m, v->pool, "resized, renamed, exported or kept in a snapshot: clone it into another pool for that", ret_err);
 	if (rc == 0 && k->command != CMD_IMAGE_EXPORT)
 		rc = pool_check_ours(m, v->pool, ret_err);
 	if (rc == 0 && g)

@@ -3,6 +3,7 @@
  * be given a guest. */
 #include "apply_priv.h"
 
+#include "policy/copies.h"
 #include "policy/room.h"
 
 struct guest *apply_find_guest(const struct model *m, const char *name, struct err *ret_err)
@@ -57,6 +58,9 @@ int apply_check_grant(const struct model *m, const struct guest *g, const struct
 		return err_set(ret_err, -ESTALE,
 			       "guest %s: something is being done to its volume %s/%s", g->name,
 			       busy->pool, busy->name);
+	if (copies_lacking(m, g, n->id))
+		return err_set(ret_err, -ESTALE, "node %s has no good copy of a volume of guest %s",
+			       n->name, g->name);
 	if (!room_for(m, n, g))
 		return err_set(ret_err, -ESTALE, "node %s has no room for guest %s any more",
 			       n->name, g->name);

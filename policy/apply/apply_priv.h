@@ -45,6 +45,18 @@ void carry_hand_over(struct model *m, const struct guest *g);
 
 /* apply_save.c */
 done_fn save_done, save_failed;
+
+/* apply_copies.c. Each does nothing for a pool that is not replicated. */
+int copies_check_pool(const struct model *m, const struct command *c, struct err *ret_err);
+void copies_define_pool(struct pool *p, const struct command *c);
+/* -EINVAL: "a replicated volume cannot be @what". */
+int copies_refuse(const struct model *m, const char *pool, const char *what, struct err *ret_err);
+int copies_check_forget(const struct model *m, const struct volume *v, struct err *ret_err);
+/* @node is to make the first copy; the other one begins stale. */
+int copies_begin(struct model *m, struct volume *v, uint32_t node, struct err *ret_err);
+/* @node has deleted its copy. True: the other holder has yet to, which policy will order. */
+bool copies_delete_one(const struct model *m, struct volume *v, uint32_t node);
+
 /* apply_move.c */
 done_fn move_prepared, move_prepare_failed, move_sent, move_send_failed, move_activated,
 	move_activate_failed, move_resumed, move_resume_failed;

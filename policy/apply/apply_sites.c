@@ -3,6 +3,7 @@
 #include "apply_priv.h"
 #include "volume_again.h"
 
+#include "policy/copies.h"
 #include "policy/sites.h"
 
 void volume_found_at(struct model *m, struct volume *v, uint32_t node)
@@ -52,6 +53,8 @@ static size_t fitness(const struct model *m, const struct volume *v, uint32_t no
 	const struct pool *p = model_pool(m, v->pool);
 	const struct pool_sight *s = p ? sites_sight(p, node) : NULL;
 
+	if (copies_pool(m, v))
+		return copies_may_work(m, v, node);
 	if (!sites_reach(m, v, node))
 		return !sites_count(m, p, v->site);
 	return 2 + (s ? sites_count(m, p, s->site) : 0);

@@ -93,6 +93,8 @@ static int volume_order(struct model *m, struct volume *v, enum op_kind kind, st
 	if (!n)
 		return err_set(ret_err, -EBUSY, "volume %s/%s: no node is online to do it", v->pool,
 			       v->name);
+	if (kind == OP_VOLUME_CREATE && copies_begin(m, v, n->id, ret_err) < 0)
+		return -EINVAL;
 	at = node_life(n);
 	volume_operation(m, v, kind, &at);
 	if (from) {
@@ -118,10 +120,13 @@ int apply_pool_define(struct model *m, const struct command *c, struct err *ret_
 	if (p)
 		return err_set(ret_err, -EEXIST, "pool %s exists already, as %s on %s", p->name,
 			       p->backend, p->path);
+	if (copies_check_pool(m, c, ret_err) < 0)
+		return -EINVAL;
 	p = mem_new(struct pool);
 	STRCPY(p->name, c->name);
 	STRCPY(p->backend, c->detail);
 	STRCPY(p->path, c->text);
+	copies_define_pool(p, c);
 	p->revision = m->index;
 	map_put(m->pools, p->name, p);
 	event_add(m, p->name, apply_signed(m, c, SAY("pool defined: ", p->backend, " on ", p->path)).text);
@@ -365,6 +370,8 @@ int apply_volume_adopt(struct model *m, const struct command *c, struct err *ret
 	int rc = check_new(m, c, ret_err);
 	struct volume *v;
 
+	if (rc == 0)
+		rc = copies_refuse(m, c->pool, "adopted: import its data", ret_err);
 	if (rc == 0 && (!c->size || c->size % 512 || c->size > INT64_MAX))
 		rc = err_set(ret_err, -EINVAL, "volume %s/%s: what lies there has no size that a disk can have", c->pool, c->name);
 	if (rc == 0)
@@ -450,6 +457,8 @@ int apply_volume_forget(struct model *m, const struct command *c, struct err *re
 	struct volume *v = apply_find_volume(m, c->pool, c->name, ret_err);
 	int rc = v ? check_free(m, v, ret_err) : -ENOENT;
 
+	if (rc == 0)
+		rc = copies_check_forget(m, v, ret_err);
 	if (rc == 0 && (v->state != VOLUME_FAILED || v->operation))
 		rc = volume_check_idle(v, ret_err);
 	if (rc == 0)
@@ -597,6 +606,8 @@ static void life_done(struct model *m, struct volume *v, const struct operation 
 {
 	bool deleted = c->ok && op->kind == OP_VOLUME_DELETE;
 
+	if (deleted && copies_delete_one(m, v, op->node))
+		return;
 	volume_rest(m, v);
 	if (c->ok && c->size)
 		v->size = c->size;

@@ -169,7 +169,7 @@ static void read_pools(struct planner *p)
 
 	p->scattered = false;
 	while ((pool = map_next(p->m->pools, &it)))
-		p->scattered |= sites_differ(p->m, pool);
+		p->scattered |= pool->holders.first || sites_differ(p->m, pool);
 }
 
 static void read_model(struct planner *p)

@@ -63,6 +63,7 @@ bench-scale:
 BENCHES += bench-keep
 .PHONY: bench-keep
 bench-keep:
+	@packaging/deps.sh install vm
 	@packaging/deps.sh install ocf
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@set -e; for part in tests/bench/keep_*.py; do BUILD=$(abspath $(B)) $(PYTHON) $$part; done

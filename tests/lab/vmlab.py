@@ -120,7 +120,7 @@ class Machine:
                 "-accel", "tcg,thread=multi,tb-size=128", "-cpu", "max", "-m", str(lab.memory_mib), "-nodefaults", "-display", "none", "-no-reboot",
                 # An uncompressed kernel starts three seconds earlier.
                 "-kernel", f"{lab.image}/vmlinux", "-initrd", f"{lab.image}/initrd.img",
-                "-append", f"console=ttyS0 quiet panic=-1 mitigations=off nokaslr vmlab={self.name},{card}",
+                "-append", f"console=ttyS0 quiet panic=-1 mitigations=off nokaslr tsc=reliable vmlab={self.name},{card}",
                 "-serial", f"file:{self.folder}/console.log",
                 "-drive", f"if=none,id=root,file={self.folder}/root.qcow2,format=qcow2,cache=unsafe", "-device", "virtio-blk-pci,drive=root",
                 "-netdev", lab.cable(self.number),

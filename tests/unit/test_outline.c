@@ -5,6 +5,7 @@
 #include "arena/arena.h"
 #include "crowd/crowd.h"
 #include "outline/outline.h"
+#include "policy/copies.h"
 #include "policy/foretell.h"
 
 #include <string.h>
@@ -58,6 +59,27 @@ static void test_any_cluster(void **state)
 
 		model_free(read_back(m));
 	}
+}
+
+/* A plan knows where the copies are. Node 9 has left the cluster. */
+static void test_copies(void **state)
+{
+	struct command pool = { .kind = CMD_POOL_DEFINE, .name = "p", .detail = "drbd", .text = "vg0:n1,n2", .node = 1, .executor = 2 };
+	struct command volume = { .kind = CMD_VOLUME_CREATE, .pool = "p", .name = "v", .size = 4096 };
+	struct arena *a = arena_new(3, false);
+	_cleanup_(model_freep) struct model *copy = NULL;
+
+	(void)state;
+	a->m->level = 6;
+	vec_add(&pool.params);
+	assert_int_equal(arena_apply(a, &pool) ?: arena_apply(a, &volume) ?: arena_define(a, "web1", 128), 0);
+	vec_push(&arena_guest(a, "web1")->volumes, (struct guest_volume){ "p", "v", false });
+	copy = read_back(a->m);
+	for (uint32_t node = 1; node <= 3; node++)
+		assert_int_equal(!copies_lacking(copy, model_guest(copy, "web1"), node), node == 1);
+	model_pool(a->m, "p")->holders.first = 9;
+	model_free(read_back(a->m));
+	arena_free(a);
 }
 
 /* A password of a fence device is no part of it. */
@@ -165,6 +187,7 @@ int main(void)
 		cmocka_unit_test(test_any_cluster),
 		cmocka_unit_test(test_null_is_absent),
 		cmocka_unit_test(test_no_secrets),
+		cmocka_unit_test(test_copies),
 		cmocka_unit_test(test_by_hand),
 		cmocka_unit_test(test_refused),
 	};

@@ -146,6 +146,7 @@ static void fill_storage(struct model *m)
 	STRCPY(p->backend, "dir");
 	STRCPY(p->path, "/srv");
 	STRCPY(p->identity, "vg-uuid");
+	STRCPY(p->holders.secret, "hush");
 	EMPTY(p->sights);
 	vec_push(&p->sights, (struct pool_sight){ 1, 7 });
 	STRCPY(v->pool, "p");
