@@ -68,6 +68,9 @@ struct apply_voter {
 void model_voters(struct model *m, const struct apply_at *at, const struct apply_voter *voters,
 		  size_t n);
 
+/* Before a new cluster begins with the export @m: drops what was true only while nothing happened after the export. */
+void model_imported(struct model *m);
+
 /* What a guest hears when its node is lost: what it waits for, and what a person can do. */
 struct line apply_lost_text(const struct model *m, const struct node *n);
 

@@ -2,6 +2,8 @@
  * The whole state out to a file, and in from one: the birth of a cluster after a disaster. */
 #include "engine/engine_priv.h"
 
+#include "policy/apply.h"
+
 #include <openssl/evp.h>
 #include <stdio.h>
 #include <string.h>
@@ -102,6 +104,7 @@ static int birth(struct engine *e, const struct engine_import *i, const void *da
 int engine_import(struct engine *e, const void *data, size_t len, bool dry_run, const char *who, struct engine_import *ret,
 		  struct err *ret_err)
 {
+	_cleanup_(buf_free) struct buf state = { 0 };
 	struct state *s;
 	char text[160];
 	int rc;
@@ -113,8 +116,10 @@ int engine_import(struct engine *e, const void *data, size_t len, bool dry_run, 
 		return rc;
 	summarize(e, s, ret);
 	rc = check_self(e, state_model(s), ret_err);
+	model_imported(state_model(s));
+	state_out(s, &state);
 	state_free(s);
-	if (rc < 0 || dry_run || (rc = birth(e, ret, data, len, ret_err)) < 0)
+	if (rc < 0 || dry_run || (rc = birth(e, ret, state.data, state.len, ret_err)) < 0)
 		return rc;
 	snprintf(text, sizeof(text), "was born anew from an export of index %llu, term %llu", (unsigned long long)ret->index,
 		 (unsigned long long)ret->term);

@@ -63,7 +63,8 @@ Saved memory belongs to the disks as they were. So each of these deletes it, and
 - a start, unless that fails before the memory is read;
 - resizing or reverting one of its volumes;
 - a new name, or a definition that lacks one of its volumes (as after *backup restore*), has less memory or fewer processors, or another *cpu=best*;
-- *guest save --forget*. Say this before you change a disk past Domus, and after *ledger import*.
+- *ledger import*, since the guest may have run after the export;
+- *guest save --forget*. Say this before you change a disk past Domus.
 
 Other changes wait for the next boot. A guest cannot be saved if it writes a shared volume, or has *cpu* host or max.
 

@@ -48,6 +48,15 @@ void memory_drop(struct model *m, struct guest *g, const char *why)
 	memory_release(m, &g->saved);
 }
 
+void model_imported(struct model *m)
+{
+	struct map_iter it = { 0 };
+	struct guest *g;
+
+	while ((g = map_next(m->guests, &it)))
+		memory_drop(m, g, "its disks may have changed since the ledger was exported");
+}
+
 /* @name NULL: all. */
 static void forget_snapshots(struct model *m, struct guest *g, const char *name)
 {

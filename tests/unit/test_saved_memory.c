@@ -82,6 +82,9 @@ static void test_changes_of_disks(void **state)
 	define(a, false);
 	define(a, true);
 	nothing_is_left(a);
+	a = saved(running());
+	model_imported(a->m);
+	nothing_is_left(a);
 }
 
 static void test_a_start_that_may_have_run(void **state)
