@@ -2,7 +2,7 @@
  * The ledger: one totally ordered, durable, agreed log of commands. A pure step function:
  * (state, message | view | time | disk done) -> (state, messages, writes, entries to apply).
  *
- * It is Raft's log with a total order in place of elections. The rules it keeps are L1 to L14 of agentd/HACKING.md. */
+ * It is Raft's log with a total order in place of elections. The rules it keeps are L1 to L14 of docs/ledger.md. */
 #ifndef DOMUS_CLUSTER_LEDGER_H
 #define DOMUS_CLUSTER_LEDGER_H
 

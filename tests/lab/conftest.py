@@ -30,20 +30,21 @@ def pytest_configure() -> None:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
 
 
-def main_tests() -> set[str]:
-    """The tests that tests/lab/main names."""
-    lines = (Path(__file__).parent / "main").read_text(encoding="utf-8").splitlines()
+def listed(name: str) -> set[str]:
+    """The tests that a list in tests/lab names."""
+    lines = (Path(__file__).parent / name).read_text(encoding="utf-8").splitlines()
     return {line for line in lines if line and not line.startswith("#")}
 
 
 def choose(config: pytest.Config, items: list[pytest.Item]) -> None:
-    """LAB=main keeps the main tests, LAB=rest all others."""
-    part, main = os.environ.get("LAB"), main_tests()
+    """LAB=main keeps the main tests, LAB=rest all others; with QUICK=1 less the long ones."""
+    part, main = os.environ.get("LAB"), listed("main")
+    long = tuple(listed("long")) if os.environ.get("QUICK") else ()
     names = {item: f"{Path(str(item.path)).name}::{getattr(item, 'originalname', item.name)}" for item in items}
     if part and not config.option.keyword and (gone := main - set(names.values())):
         raise pytest.UsageError(f"tests/lab/main names what is not there: {', '.join(sorted(gone))}")
     if part in ("main", "rest"):
-        out = [item for item in items if (names[item] in main) != (part == "main")]
+        out = [item for item in items if (names[item] in main) != (part == "main") or f"{item.path.name}::{item.name}".startswith(long)]
         config.hook.pytest_deselected(items=out)
         items[:] = [item for item in items if item not in out]
 

@@ -200,6 +200,21 @@ def test_a_guest_on_a_servers_disk(cluster: Cluster, server: Server, request: py
     is_copied_and_forgotten(cluster, server, name, disk)
 
 
+@pytest.mark.parametrize("server", [Tls, Chap], ids=["plug-tls", "plug-chap"], indirect=True)
+def test_a_disk_with_secrets_is_plugged(cluster: Cluster, server: Server, request: pytest.FixtureRequest) -> None:
+    """QEMU is no longer root when it needs the secrets."""
+    disk = f"{request.node.callspec.id}/{server.volume}"
+    cluster.ask("volume", "adopt", disk)
+    cluster.run("web1")
+    for verb, connected in (("add", True), ("remove", False)):
+        cluster.ask("guest", "disk", verb, "web1", disk)
+        wait_for(lambda wanted=connected: bool(cluster.lab.switch.exec("ss", "-Htn", f"sport = :{server.port}").stdout) == wanted,
+                 20, f"disk {verb} has not reached the server")
+    cluster.ask("guest", "stop", "web1", "--now")
+    cluster.ask("volume", "forget", disk)
+    cluster.ask("pool", "delete", request.node.callspec.id)
+
+
 def cut_off(port: int) -> str:
     """For nft: nothing goes to the server that listens there, and nothing comes from it."""
     return (f"table inet cut {{ chain o {{ type filter hook output priority 0; tcp dport {port} drop; }}\n"
