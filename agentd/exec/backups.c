@@ -180,7 +180,7 @@ void backups_follow(struct exec *x)
 	struct backup_run *run;
 	const struct local *l;
 
-	if (!x->conf.driver.ops->keep)
+	if (!x->conf.driver.ops || !x->conf.driver.ops->keep)
 		return;
 	while ((run = map_next(x->backups, &runs))) {
 		struct backup_run was = *run;
