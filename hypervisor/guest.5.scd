@@ -32,7 +32,8 @@ The first value is the default. A running guest takes a key with a + at once, an
 + vcpus             1; grows at once up to vcpus_max, shrinks at a start
   vcpus_max         all are cores of one socket
   cpu               see PROCESSOR
-  cpu_weight        100 for each processor: its share of a busy node
+  cpu_weight        100 for each processor: its share of a busy node,
+                    1 to 10000; needs --cgroup of domus-agentd(8)
   firmware          bios, uefi
   secure_boot       false; needs uefi, and trusts Microsoft's keys
   tpm               false; a TPM 2.0, without a maker's certificate

@@ -209,6 +209,7 @@ struct backups {
 	char to[MODEL_PATH_MAX];	/* these three are of the last wish */
 	bool full, scheduled;
 	uint64_t fulfilled;		/* index of the wish that gave the backup @last */
+	char last_in[MODEL_PATH_MAX];	/* its place */
 	char last[MODEL_NAME_MAX];
 	char failed[MODEL_TEXT_MAX];	/* where and why the last one failed */
 };

@@ -104,13 +104,14 @@ static const struct field offer_rows[] = { TEXT(1, offered, word, ALWAYS) };
 const struct record_type offer_record = RECORD(offered, offer_rows);
 
 static const struct field backups_rows[] = {
-	ROW(1, U32, backups, daily, ALWAYS),       ROW(2, I64, backups, due_us, ALWAYS),
-	TEXT(3, backups, failed, ALWAYS),          ROW(4, U64, backups, fulfilled, ALWAYS),
-	ROW(5, BOOL, backups, full, ALWAYS),       TEXT(6, backups, last, ALWAYS),
-	ROW(7, U32, backups, minute, ALWAYS),      ROW(8, U32, backups, monthly, ALWAYS),
-	TEXT(9, backups, place, ALWAYS),           ROW(10, I64, backups, retry_us, ALWAYS),
-	ROW(11, BOOL, backups, scheduled, ALWAYS), TEXT(12, backups, to, ALWAYS),
-	ROW(13, U64, backups, wanted, ALWAYS),     ROW(14, U32, backups, weekly, ALWAYS),
+	ROW(1, U32, backups, daily, ALWAYS),     ROW(2, I64, backups, due_us, ALWAYS),
+	TEXT(3, backups, failed, ALWAYS),        ROW(4, U64, backups, fulfilled, ALWAYS),
+	ROW(5, BOOL, backups, full, ALWAYS),     TEXT(6, backups, last, ALWAYS),
+	TEXT(15, backups, last_in, ALWAYS),      ROW(7, U32, backups, minute, ALWAYS),
+	ROW(8, U32, backups, monthly, ALWAYS),   TEXT(9, backups, place, ALWAYS),
+	ROW(10, I64, backups, retry_us, ALWAYS), ROW(11, BOOL, backups, scheduled, ALWAYS),
+	TEXT(12, backups, to, ALWAYS),           ROW(13, U64, backups, wanted, ALWAYS),
+	ROW(14, U32, backups, weekly, ALWAYS),
 };
 const struct record_type backups_record = RECORD(backups, backups_rows);
 

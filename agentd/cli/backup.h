@@ -26,6 +26,8 @@ bool backup_disk_is_meant(const struct cli *cli, const json_t *disk);
 /* Prints @result with --json, and says true. */
 bool backup_json(struct cli *cli, const json_t *result);
 void backup_print_rules(struct cli *cli, const json_t *backup);
+/* Prints the schedule, the last backup and the last failure. @b: a guest's key "backups", or NULL. */
+void backup_show_state(struct cli *cli, const json_t *b);
 
 cli_fn backup_list, backup_show, backup_verify, backup_delete, backup_restore;
 

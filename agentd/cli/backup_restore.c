@@ -211,6 +211,10 @@ static int define(struct restore *r)
 
 	if (ret == 0)
 		ret = check_guest(r, &now);
+	if (ret == 0 && json_object_get(now.result, "saved"))
+		cli_error(r->cli, 0,
+			  "the saved memory of %s does not fit these disks, and is deleted",
+			  r->name);
 	return ret
 		       ?: cli_call(r->cli, METHOD_GUEST_DEFINE, json_pack("{s:O}", "spec", r->spec),
 				   &defined);

@@ -34,13 +34,26 @@ static const char *place_of(const json_t *guest)
 	return cli_str(json_object_get(guest, "backups"), "place");
 }
 
+/* A backup by hand may lie beside the place of the schedule. A restore does not guess which is meant. */
+static int mind_newer(struct cli *cli, const json_t *guest)
+{
+	const char *last_in = cli_str(json_object_get(guest, "backups"), "last_in");
+
+	if (!*last_in || !strcmp(last_in, place_of(guest)) || cli->n_args > 1)
+		return 0;
+	return cli_error(
+		cli, cli->verb->run == backup_restore ? EXIT_REFUSED : 0,
+		"the schedule of %s writes to %s, but its newest backup is in %s: choose with --in",
+		cli_str(guest, "name"), place_of(guest), last_in);
+}
+
 static int open_guest(struct cli *cli, const char *guest, struct backup_set *ret)
 {
 	_cleanup_(reply_clear) struct reply r = { 0 };
 	const char *place = cli->options[OPT_IN];
 	int code = place ? 0 : cli_call(cli, METHOD_GUEST_LIST, NULL, &r);
 
-	if (code)
+	if (code || (code = mind_newer(cli, shelf_find(r.result, "name", guest))))
 		return code;
 	place = place ?: place_of(shelf_find(r.result, "name", guest));
 	if (!*place || !spec_name_ok(guest))
@@ -68,7 +81,7 @@ int backup_choose(struct cli *cli, struct backup_set *ret)
 	if (cli_bool(ret->chosen, "damaged") && cli->verb->run != backup_delete)
 		return cli_error(cli, 1,
 				 "backup %s: %s/%s/" SHELF_MANIFEST
-				 " is damaged, or of a later version",
+				 " is damaged, not UTF-8, or of a later version",
 				 cli->verb->name, ret->folder, cli_str(ret->chosen, "id"));
 	return 0;
 }
@@ -143,8 +156,10 @@ static int gather_cluster(struct cli *cli, json_t *all)
 	const json_t *guest;
 	size_t i;
 
-	json_array_foreach(r.result, i, guest)
+	json_array_foreach(r.result, i, guest) {
+		mind_newer(cli, guest);
 		gather(cli, place_of(guest), cli_str(guest, "name"), all);
+	}
 	return ret;
 }
 
@@ -226,9 +241,10 @@ int backup_check(struct cli *cli, const struct backup_set *set)
 	size_t i;
 
 	if (only && !shelf_find(disks, "name", only))
-		return cli_error(
-			cli, EXIT_REFUSED,
-			"backup restore: the backup has no disk %s: see: domus backup show", only);
+		return cli_error(cli, EXIT_REFUSED,
+				 "backup restore: the backup has no disk %s: see the column DISK "
+				 "of: domus backup show",
+				 only);
 	json_array_foreach(disks, i, disk)
 		if (backup_disk_is_meant(cli, disk) &&
 		    shelf_check(set->shelf, set->list, set->chosen, cli_str(disk, "name"), true,
@@ -244,7 +260,7 @@ int backup_verify(struct cli *cli)
 	int ret = backup_choose(cli, &set) ?: backup_check(cli, &set);
 
 	if (ret == 0 && !backup_json(cli, set.chosen))
-		fprintf(cli->io->out, "all files that %s needs are as they were written\n",
+		fprintf(cli->io->out, "all disk files that %s needs are as they were written\n",
 			cli_str(set.chosen, "id"));
 	return ret;
 }

@@ -3,10 +3,12 @@
 #include "backup.h"
 #include "follow.h"
 #include "made.h"
+#include "show.h"
 
 #include <string.h>
 
-#define TIMEOUT_S (7 * 24 * 3600)
+#define TIMEOUT_S     (7 * 24 * 3600)
+#define SCHEDULE_HINT "say off, or what to keep, such as: daily=7 weekly=4 monthly=6 at=02:30"
 
 static json_t *params_of(const struct cli *cli)
 {
@@ -79,7 +81,7 @@ static int run_create(struct cli *cli)
 	return ret;
 }
 
-static bool take_setting(const char *word, json_t *params, unsigned *kept)
+static bool take_setting(const char *word, json_t *params)
 {
 	unsigned a, b;
 	char key[8], more;
@@ -90,25 +92,72 @@ static bool take_setting(const char *word, json_t *params, unsigned *kept)
 	if (sscanf(word, "%7[a-z]=%4u%c", key, &a, &more) != 2 ||
 	    (strcmp(key, "daily") && strcmp(key, "weekly") && strcmp(key, "monthly")))
 		return false;
-	*kept += a;
 	return json_object_set_new(params, key, json_integer(a)) == 0;
+}
+
+static void say_schedule(const json_t *b, struct buf *out)
+{
+	int minute = (int)cli_int(b, "minute");
+
+	buf_printf(out, "daily=%d weekly=%d monthly=%d at=%02d:%02d (UTC)",
+		   (int)cli_int(b, "daily"), (int)cli_int(b, "weekly"), (int)cli_int(b, "monthly"),
+		   minute / 60, minute % 60);
+}
+
+void backup_show_state(struct cli *cli, const json_t *b)
+{
+	_cleanup_(buf_free) struct buf schedule = { 0 };
+
+	say_schedule(b, &schedule);
+	if (cli_int(b, "due_us"))
+		show_linef(cli, "schedule", "%s to %s", buf_cstr(&schedule), cli_str(b, "place"));
+	if (*cli_str(b, "last"))
+		show_linef(cli, "backup", "%s in %s", cli_str(b, "last"), cli_str(b, "last_in"));
+	if (*cli_str(b, "failed"))
+		show_linef(cli, "backup", "failed %s", cli_str(b, "failed"));
+}
+
+/* What is not named stays: a count that fell to zero unasked would delete backups. */
+static int change_schedule(struct cli *cli, const json_t *old)
+{
+	static const char *const keys[] = { "daily", "weekly", "monthly", "minute" };
+	_cleanup_(buf_free) struct buf done = { 0 };
+	json_auto_t *params = params_of(cli);
+
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
+		json_object_set_new(params, keys[i], json_integer(cli_int(old, keys[i])));
+	for (int i = 1; i < cli->n_args; i++)
+		if (!take_setting(cli->args[i], params))
+			return cli_error(cli, EXIT_USAGE,
+					 "backup schedule: cannot read %s: " SCHEDULE_HINT,
+					 cli->args[i]);
+	if (!cli_int(params, "daily") && !cli_int(params, "weekly") && !cli_int(params, "monthly"))
+		return cli_error(cli, EXIT_USAGE, "backup schedule: " SCHEDULE_HINT);
+	buf_str(&done, "the schedule is ");
+	say_schedule(params, &done);
+	buf_str(&done, "; a backup is due now");
+	return cli_order(cli, METHOD_BACKUP_SCHEDULE, json_incref(params), buf_cstr(&done));
 }
 
 static int run_schedule(struct cli *cli)
 {
-	bool off = cli->n_args == 2 && !strcmp(cli->args[1], "off"), good = true;
-	json_auto_t *params = params_of(cli);
-	unsigned kept = 0;
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	int ret = cli_call(cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", cli->args[0]), &r);
+	const json_t *b = json_object_get(r.result, "backups");
 
-	for (int i = 1; i < cli->n_args; i++)
-		good = good && take_setting(cli->args[i], params, &kept);
-	if (!off && (!good || !kept))
-		return cli_error(cli, EXIT_USAGE,
-				 "backup schedule: say off, or what to keep, such as: daily=7 "
-				 "weekly=4 monthly=6 at=02:30");
-	return cli_order(cli, METHOD_BACKUP_SCHEDULE, json_incref(params),
-			 off ? "the schedule is off; its backups stay"
-			     : "the schedule is set, and its first backup is due now");
+	if (ret)
+		return ret;
+	if (cli->n_args == 2 && !strcmp(cli->args[1], "off"))
+		return cli_order(cli, METHOD_BACKUP_SCHEDULE, params_of(cli),
+				 "the schedule is off; its backups stay");
+	if (cli->n_args > 1 || cli_flag(cli, OPT_TO))
+		return change_schedule(cli, b);
+	if (backup_json(cli, b ?: json_null()))
+		return 0;
+	if (!cli_int(b, "due_us"))
+		show_line(cli, "schedule", "none");
+	backup_show_state(cli, b);
+	return 0;
 }
 
 const struct cli_verb cli_backup_verbs[] = {
@@ -116,7 +165,7 @@ const struct cli_verb cli_backup_verbs[] = {
 	  "back up a guest, also while it runs", run_create, 0 },
 	{ "cancel", "GUEST", 1, 1, 0, "give up a backup that is under way or has failed",
 	  run_cancel, 0 },
-	{ "schedule", "GUEST KEY=VALUE...", 2, 5, OPT(TO),
+	{ "schedule", "GUEST [KEY=VALUE...]", 1, 5, OPT(TO),
 	  "each day: daily=7 weekly=4 monthly=6 at=02:30, or off", run_schedule, 0 },
 	{ "list", "[GUEST]", 0, 1, OPT(IN), "the backups of one guest, or of all", backup_list, 0 },
 	{ "show", "GUEST [ID]", 1, 2, OPT(IN), "what a backup holds", backup_show, 0 },

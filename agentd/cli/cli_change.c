@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Changing volumes that are there; domus snapshot; domus image. */
+#include "made.h"
 #include "guest_verbs.h"
 #include "show.h"
 #include "volume.h"
@@ -31,6 +32,16 @@ enum verdict volume_change_look(struct follow *f, const struct reply *r, struct 
 	return *cli_str(volume, "reason") ? FOLLOW_FAILED : FOLLOW_DONE;
 }
 
+static bool has_saved_guest(struct cli *cli, const struct volume_name *v)
+{
+	_cleanup_(reply_clear) struct reply guest = { 0 };
+	json_auto_t *volume = NULL;
+
+	if (volume_fetch(cli, v, &volume) == 0 && *cli_str(volume, "guest"))
+		client_call(&cli->client, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", cli_str(volume, "guest")), &guest);
+	return json_object_get(guest.result, "saved");
+}
+
 int volume_run_resize(struct cli *cli)
 {
 	struct volume_name v;
@@ -42,9 +53,12 @@ int volume_run_resize(struct cli *cli)
 		return ret;
 	if (text_parse_bytes(cli->args[1], &size) < 0 || size > INT64_MAX)
 		return cli_error(cli, EXIT_USAGE, "volume resize: size %s: the new size is wanted, as in 20G", cli->args[1]);
+	if ((ret = cli_connect(cli)))
+		return ret;
 	params = volume_params(&v);
 	json_object_set_new(params, "size", json_integer((json_int_t)size));
-	return volume_order(cli, METHOD_VOLUME_RESIZE, params, &v, "is larger now", volume_change_look);
+	return volume_order(cli, METHOD_VOLUME_RESIZE, params, &v,
+			    has_saved_guest(cli, &v) ? "is larger now, so the saved memory of its guest is deleted" : "is larger now", volume_change_look);
 }
 
 int volume_run_rename(struct cli *cli)

@@ -312,10 +312,19 @@ static int run_manage(struct cli *cli)
 
 static int run_rename(struct cli *cli)
 {
+	_cleanup_(reply_clear) struct reply before = { 0 };
+	int ret = cli_call(cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", cli->args[0]), &before);
+	const char *place = cli_str(json_object_get(before.result, "backups"), "last_in");
 	char done[256];
 
+	if (ret == 0 && json_object_get(before.result, "saved"))
+		return cli_error(cli, EXIT_REFUSED, "a new name would delete the saved memory of %s: first say: domus guest save --forget %s",
+				 cli->args[0], cli->args[0]);
 	snprintf(done, sizeof(done), "%s is called %s now; its volumes keep their names", cli->args[0], cli->args[1]);
-	return cli_order(cli, METHOD_GUEST_RENAME, cli_forced(cli, json_pack("{s:s, s:s}", "name", cli->args[0], "to", cli->args[1])), done);
+	ret = ret ?: cli_order(cli, METHOD_GUEST_RENAME, cli_forced(cli, json_pack("{s:s, s:s}", "name", cli->args[0], "to", cli->args[1])), done);
+	if (ret == 0 && *place)
+		cli_error(cli, 0, "its backups keep the old name: see: domus backup list %s --in %s", cli->args[0], place);
+	return ret;
 }
 
 static int run_fact(struct cli *cli)

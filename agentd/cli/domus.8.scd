@@ -540,8 +540,8 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 *backup create* _GUEST_ [*--to* _PLACE_] [*--full*], *backup cancel* _GUEST_
 	Copies a running or stopped guest into a folder of its node, or gives that up.
 
-*backup schedule* _GUEST_ _KEY_=_VALUE_...|*off* [*--to* _PLACE_]
-	Makes a backup each day. The keys are daily, weekly, monthly and at.
+*backup schedule* _GUEST_ [_KEY_=_VALUE_...|*off*] [*--to* _PLACE_]
+	Makes a backup each day. The keys are daily, weekly, monthly and at; those not named stay as they are. Without any, it shows the schedule.
 
 *backup list* [_GUEST_] [*--in* _PLACE_], *backup show* _GUEST_ [_ID_] [*--in* _PLACE_]
 	Shows the backups, or one.

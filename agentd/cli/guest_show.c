@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest list and show. */
+#include "backup.h"
 #include "change.h"
 #include "facts.h"
 #include "guest_verbs.h"
@@ -94,13 +95,14 @@ static void show(struct cli *cli, const struct reply *r)
 	show_line(cli, "uuid", cli_str(g, "uuid"));
 	machine_show(cli, g);
 	show_volumes(cli, json_object_get(g, "volumes"));
-	if (json_object_get(g, "backups"))
-		show_line(cli, "backup", cli_str(json_object_get(g, "backups"), "last"));
+	backup_show_state(cli, json_object_get(g, "backups"));
 	if (json_object_get(g, "saved"))
 		show_linef(cli, "saved", "it goes on from the memory in %s", cli_str(json_object_get(g, "saved"), "volume"));
 	for (size_t i = 0; i < json_array_size(json_object_get(g, "memories")); i++)
 		show_linef(cli, "snapshot", "%s has its memory", cli_str(json_array_get(json_object_get(g, "memories"), i), "snapshot"));
 	show_domain(cli, json_object_get(g, "domain"));
+	if (cli_bool(json_object_get(g, "move"), "encrypted"))
+		show_line(cli, "migration", "encrypted");
 	show_last_move(cli, json_object_get(g, "last_move"), r->now_us);
 	show_failures(cli, json_object_get(g, "failures"), r->now_us);
 	fputc('\n', cli->io->out);

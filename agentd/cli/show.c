@@ -73,6 +73,8 @@ void show_guest_state(struct buf *out, const json_t *guest)
 		buf_str(out, json_is_true(ready) ? ", ready" : ", not ready");
 	if (strcmp(state, "running") == 0 && strcmp(cli_str(json_object_get(guest, "installation"), "phase"), "running") == 0)
 		buf_str(out, ", being installed");
+	if (json_object_get(guest, "saved"))
+		buf_str(out, ", saved");
 	/* Handed over already, not yet running there: its owner is the target. */
 	if (strcmp(state, "migrating") == 0 && json_is_object(move) &&
 	    strcmp(cli_str(move, "from"), cli_str(move, "to")) == 0)

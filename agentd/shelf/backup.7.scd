@@ -33,7 +33,7 @@ A schedule makes one backup at once, and then one each day at *at*, which is UTC
 
 The last backup of each of the newest *daily* days, *weekly* weeks and *monthly* months is kept. A full backup and the changes after it are deleted together, when none of them is kept. A schedule never deletes a backup that was made by hand.
 
-*domus status* has an alarm from a failure until the next success or *backup cancel*, and when a scheduled backup is 12 hours late. *guest show --json* has the key *backups*: the schedule, *due_us*, the id *last*, and why it *failed*. *wanted* is the index of the order under way, and *fulfilled* that of the last one that succeeded.
+*domus status* has an alarm from a failure until the next success, *backup cancel* or the end of the schedule, and when a scheduled backup is 12 hours late. *guest show --json* has the key *backups*: the schedule, *due_us*, the id *last* with its place *last_in*, and why it *failed*. *wanted* is the index of the order under way (*to*, *full* and *scheduled* describe it), and *fulfilled* that of the last one that succeeded.
 
 # RESTORING
 
@@ -50,7 +50,9 @@ A restore verifies the files first and overwrites nothing: it makes new volumes,
 
 A disk with changes is first joined into one file in $TMPDIR or /var/tmp, which may take an hour at most. For a larger disk use qemu-img as shown below, and *domus image import*.
 
-The checksums find damage, not forgery. Restore only from places that you trust as you trust root: a definition can name files of the host. After *verify* has found damage, make a backup with *--full*.
+The checksums cover the disks, not backup.json, and find damage, not forgery. Restore only from places that you trust as you trust root: a definition can name files of the host. Where *verify* finds damage it leaves a file _DISK_.damaged, and the next backup copies that disk whole.
+
+Backups keep the name that the guest had. After *guest rename*, restore them by the old name with *--in* and *--as*.
 
 # SAVED MEMORY
 
@@ -62,9 +64,9 @@ Saved memory belongs to the disks as they were. So each of these deletes it, and
 
 - a start, unless that fails before the memory is read;
 - resizing or reverting one of its volumes;
-- a new name, or a definition that lacks one of its volumes (as after *backup restore*), has less memory or fewer processors, or another *cpu=best*;
+- a definition that lacks one of its volumes (as after *backup restore*), has less memory or fewer processors, or another *cpu=best*;
 - *ledger import*, since the guest may have run after the export;
-- *guest save --forget*. Say this before you change a disk past Domus.
+- *guest save --forget*. Say this before you rename the guest, or change a disk past Domus.
 
 Other changes wait for the next boot. A guest cannot be saved if it writes a shared volume, or has *cpu* host or max.
 

@@ -3,6 +3,7 @@
 #include "shelf.h"
 
 #include "base/mem.h"
+#include "base/saved.h"
 #include "hypervisor/qmp.h"
 #include "hypervisor/spec.h"
 
@@ -49,7 +50,8 @@ static json_t *read_manifest(int shelf, const char *id)
 	snprintf(path, sizeof(path), "%s/" SHELF_MANIFEST, id);
 	fd = openat(shelf, path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	if (fd >= 0 && read(fd, text, MANIFEST_MAX - 1) > 0)
-		m = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+		m = json_loads(text + saved_mark_length(text, strlen(text)), JSON_REJECT_DUPLICATES,
+			       NULL);
 	if (fd >= 0)
 		close(fd);
 	return is_sound(m, id) ? json_incref(m)
@@ -108,20 +110,39 @@ json_int_t shelf_sum(int shelf, const char *file, bool sync, char ret[static SHE
 	return at;
 }
 
+/* Leaves the mark by which the next backup knows not to build on this file, if the place can be written. */
+static int check_sum(int shelf, const char *file, const char *mark, const char *wanted,
+		     struct err *ret_err)
+{
+	char sum[SHELF_SUM_SIZE];
+	bool read = shelf_sum(shelf, file, false, sum, ret_err) >= 0;
+	int fd;
+
+	if (read && !strcmp(sum, wanted)) {
+		unlinkat(shelf, mark, 0);
+		return 0;
+	}
+	fd = openat(shelf, mark, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (fd >= 0)
+		close(fd);
+	return read ? err_set(ret_err, -EIO, "%s is damaged: it has another SHA-256", file) : -EIO;
+}
+
 static int check_file(int shelf, const char *id, const json_t *disk, bool thorough,
 		      struct err *ret_err)
 {
-	char file[PATH_MAX], sum[SHELF_SUM_SIZE];
+	char file[PATH_MAX], mark[PATH_MAX];
 	struct stat st;
 
 	snprintf(file, sizeof(file), "%s/%s.qcow2", id, qmp_str(disk, "name"));
 	if (fstatat(shelf, file, &st, AT_SYMLINK_NOFOLLOW) < 0 || !S_ISREG(st.st_mode) ||
 	    (uint64_t)st.st_size != qmp_u64(disk, "file_bytes"))
 		return err_set(ret_err, -EIO, "%s is missing, or has another size", file);
-	if (thorough && shelf_sum(shelf, file, false, sum, ret_err) < 0)
-		return -EIO;
-	if (thorough && strcmp(sum, qmp_str(disk, "sha256")))
-		return err_set(ret_err, -EIO, "%s is damaged: it has another SHA-256", file);
+	snprintf(mark, sizeof(mark), "%s/%s.damaged", id, qmp_str(disk, "name"));
+	if (thorough)
+		return check_sum(shelf, file, mark, qmp_str(disk, "sha256"), ret_err);
+	if (faccessat(shelf, mark, F_OK, 0) == 0)
+		return err_set(ret_err, -EIO, "%s was found damaged", file);
 	return 0;
 }
 

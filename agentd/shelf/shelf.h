@@ -22,7 +22,7 @@ json_t *shelf_find(const json_t *list, const char *key, const char *value);
 /* The SHA-256 of a file, which is on its disk afterwards if @sync. Returns its size, or a negative errno. */
 json_int_t shelf_sum(int shelf, const char *file, bool sync, char ret[static SHELF_SUM_SIZE],
 		     struct err *ret_err);
-/* Checks each file that @disk of @backup needs: its size, and its sum if @thorough. */
+/* Checks each file that @disk of @backup needs: its size, and its sum if @thorough. A wrong sum is marked on the shelf, so later quick checks fail too. */
 int shelf_check(int shelf, const json_t *list, const json_t *backup, const char *disk,
 		bool thorough, struct err *ret_err);
 

@@ -84,7 +84,9 @@ static int check_place(const struct model *m, struct guest *g, const struct comm
 {
 	if (!held(m, g, 0))
 		return err_set(ret_err, -EINVAL, "%s has no volume of its own", g->name);
-	if (c->text[0] ? c->text[0] != '/' : !g->backups)
+	if (c->text[0] && c->text[0] != '/')
+		return err_set(ret_err, -EINVAL, "the place must be an absolute path");
+	if (!c->text[0] && !(g->backups && g->backups->place[0]))
 		return err_set(ret_err, -EINVAL, "name a folder for the backups of %s: --to /PATH",
 			       g->name);
 	if (!g->backups)
@@ -99,8 +101,7 @@ static void want(struct model *m, struct guest *g, const struct command *c)
 	b->wanted = m->index;
 	b->full = c->ok;
 	b->scheduled = c->kind == CMD_BACKUP_DUE;
-	if (c->text[0] || b->place[0])
-		STRCPY(b->to, c->text[0] ? c->text : b->place);
+	STRCPY(b->to, c->text[0] ? c->text : b->place);
 	event_add(m, g->name, apply_wanted(c, SAY("is to be backed up to ", b->to)).text);
 }
 
@@ -146,14 +147,18 @@ int apply_backup_schedule(struct model *m, const struct command *c, struct err *
 	if (rc < 0)
 		return rc;
 	b = g->backups;
-	if (c->text[0] || !b->place[0])
-		STRCPY(b->place, c->text[0] ? c->text : b->to);
+	if (c->text[0])
+		STRCPY(b->place, c->text);
 	b->daily = c->daily;
 	b->weekly = c->weekly;
 	b->monthly = c->monthly;
 	b->minute = (uint32_t)(c->size % (24 * 60));
 	b->due_us = c->daily || c->weekly || c->monthly ? m->time_us : 0;
 	b->retry_us = 0;
+	if (!b->due_us) {
+		STRCPY(b->place, b->last_in);
+		b->failed[0] = '\0';
+	}
 	b->scheduled = false; /* a backup under way deletes nothing by the new counts */
 	event_add(m, g->name,
 		  apply_wanted(c, b->due_us ? SAY("is backed up daily to ", b->place)
@@ -198,6 +203,7 @@ int apply_report_backup(struct model *m, const struct command *c, struct err *re
 	STRCPY(b->failed, c->ok ? "" : SAY("on ", model_node_name(m, c->node), ": ", c->text));
 	if (c->ok) {
 		STRCPY(b->last, c->detail);
+		STRCPY(b->last_in, b->to);
 		b->fulfilled = b->wanted;
 	}
 	if (c->ok && !b->due_us)

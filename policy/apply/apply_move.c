@@ -90,7 +90,7 @@ static bool says_plain(const struct model *m, uint32_t node)
 }
 
 /* Both ends read it from here, so they agree whatever changes meanwhile. */
-static void fix_manner(const struct model *m, struct guest *g, uint32_t target)
+static void fix_manner(struct model *m, struct guest *g, uint32_t target)
 {
 	if (m->level < 6)
 		return;
@@ -99,6 +99,8 @@ static void fix_manner(const struct model *m, struct guest *g, uint32_t target)
 	g->manner.with_disks = carry_is_wanted(m, g);
 	g->manner.plain |= says_plain(m, g->owner.node) && says_plain(m, target);
 	g->manner.new_way = true;
+	if (g->manner.plain)
+		event_add(m, g->name, "this migration is not encrypted");
 }
 
 int apply_move_begin(struct model *m, const struct command *c, struct err *ret_err)

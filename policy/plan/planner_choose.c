@@ -2,6 +2,7 @@
  * The choice of a node: from the least loaded one on, as far as a better one can still come. */
 #include "planner_priv.h"
 
+#include "policy/carry.h"
 #include "policy/sites.h"
 #include "policy/text.h"
 
@@ -135,11 +136,15 @@ static void tell_terms(const struct planner *p, const struct ask *a, uint32_t no
 	}
 }
 
-static void tell_site(const struct model *m, const struct volume *v, struct buf *out)
+static void tell_site(const struct model *m, const struct volume *v, uint32_t node, struct buf *out)
 {
+	const struct guest *g = model_volume_user(m, v->pool, v->name);
+	const char *obstacle = g && carry_is_wanted(m, g) ? carry_obstacle(m, g, v, node) : NULL;
 	uint32_t finder = sites_finder(m, v);
 
 	buf_str(out, SAY(" in pool ", v->pool, finder ? SAY(" (", model_node_name(m, finder), " does)") : ""));
+	if (obstacle)
+		buf_str(out, SAY(", and ", obstacle));
 }
 
 /* How @node stands. Gives its verdict; @terms are cleared first. */
@@ -155,7 +160,7 @@ static struct verdict tell(const struct planner *p, struct ask *a, uint32_t node
 		if (!strcmp(v.out, planner_no_room))
 			tell_room(p, a, node, out);
 		if (!strcmp(v.out, planner_no_disk))
-			tell_site(p->m, planner_out_of_reach(p, a, node), out);
+			tell_site(p->m, planner_out_of_reach(p, a, node), node, out);
 		if (!strcmp(v.out, planner_lacks))
 			buf_str(out, SAY(" ", planner_lacking(p, a, node)));
 	} else {

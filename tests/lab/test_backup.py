@@ -41,6 +41,14 @@ def test_a_life_of_backups(cluster: Cluster) -> None:
     assert not guest.outcome()["failed"] and same(guest.stored(), before)
     assert guest.again() == [True, True] and not same(guest.stored(), before)
 
+    newest = guest.place / "kept" / guest.backup("show")["id"]
+    manifest = newest / "backup.json"
+    manifest.write_text(manifest.read_text(), encoding="utf-8-sig", newline="\r\n")
+    guest.backup("verify")
+    (newest / "disk1.qcow2").write_bytes((newest / "disk1.qcow2").read_bytes()[:-6] + b"damage")
+    assert "damaged" in str(refusal(lambda: guest.backup("verify")))
+    assert guest.again() == [True, False]
+
     assert "stop it first" in str(refusal(lambda: guest.backup("restore")))
     guest.backup("restore", "--as", "twin")
     assert same(cluster.disk("twin-disk0").read_bytes(), cluster.disk("kept").read_bytes())
@@ -60,10 +68,15 @@ def test_a_life_of_backups(cluster: Cluster) -> None:
     for verb in ("verify", "restore"):
         assert "damaged" in str(refusal(lambda: guest.backup(verb, guest.backup("list")[-2]["id"])))
     guest.backup("delete", first["id"])
-    assert len(cluster.ask("backup", "list")) == 3
+    assert len(cluster.ask("backup", "list")) == 4
 
     for _ in range(2):
         order = guest.backup("schedule", "daily=1", "at=02:30")["index"]
         wait_for(lambda: guest.do("show")["backups"]["fulfilled"] > order, 30, "the schedule makes no backup", 0.1)
-    assert [backup["scheduled"] for backup in guest.backup("list")] == [True, False, False, False]
+    assert [backup["scheduled"] for backup in guest.backup("list")] == [True, False, False, False, False]
     assert guest.outcome()["due_us"] // 60_000_000 % 1440 == 150
+    order = guest.backup("schedule", "weekly=2")["index"]
+    wait_for(lambda: guest.outcome()["fulfilled"] > order, 30, "the schedule makes no backup", 0.1)
+    assert cluster.ask("backup", "schedule", "kept").items() >= {"daily": 1, "weekly": 2, "minute": 150}.items()
+    cluster.ask("backup", "create", "kept", "--to", str(cluster.lab.folder))
+    assert "choose with --in" in str(refusal(lambda: cluster.ask("backup", "restore", "kept")))

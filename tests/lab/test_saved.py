@@ -41,6 +41,7 @@ def test_one_boot_goes_on(cluster: Cluster) -> None:
     guest.do("save")
     guest.do("nic add", "br0")
     guest.do("clone", "copy", "--thin")
+    assert "--forget" in str(refusal(lambda: guest.do("rename", "other")))
     guest.do("save", "--forget")
     copy = Shell(cluster, "copy")
     mac = copy.do("start", "--on", "n1")["spec"]["nics"][0]["mac"]

@@ -103,7 +103,7 @@ static void fill_guest(struct model *m)
 	g->install = (struct installation){ INSTALL_RUNNING, 1, "p", "disk", "answers" };
 	EMPTY(g->wants);
 	vec_push(&g->wants, (struct offered){ "uefi" });
-	g->backups = mem_dup(&(struct backups){ "/b", 1, 1, 1, 1, 1, 1, 1, "/c", true, true, 1, "id", "no" }, sizeof(*g->backups));
+	g->backups = mem_dup(&(struct backups){ "/b", 1, 1, 1, 1, 1, 1, 1, "/c", true, true, 1, "/d", "id", "no" }, sizeof(*g->backups));
 	fill_memories(g);
 	g->next = filled_definition(g);
 	g->change.now = filled_definition(g);
