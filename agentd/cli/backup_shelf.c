@@ -53,6 +53,8 @@ static int open_guest(struct cli *cli, const char *guest, struct backup_set *ret
 	const char *place = cli->options[OPT_IN];
 	int code = place ? 0 : cli_call(cli, METHOD_GUEST_LIST, NULL, &r);
 
+	if (code == 0 && !place)
+		cli_warn_old(cli, &r);
 	if (code || (code = mind_newer(cli, shelf_find(r.result, "name", guest))))
 		return code;
 	place = place ?: place_of(shelf_find(r.result, "name", guest));
@@ -156,6 +158,8 @@ static int gather_cluster(struct cli *cli, json_t *all)
 	const json_t *guest;
 	size_t i;
 
+	if (ret == 0)
+		cli_warn_old(cli, &r);
 	json_array_foreach(r.result, i, guest) {
 		mind_newer(cli, guest);
 		gather(cli, place_of(guest), cli_str(guest, "name"), all);
