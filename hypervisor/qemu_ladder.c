@@ -15,8 +15,7 @@ static void give_up(struct domain *d)
 {
 	char why[ERR_TEXT_MAX];
 
-	snprintf(why, sizeof(why), STREAM_TOO_BUSY ": %llu MiB are left after %u passes%s",
-		 (unsigned long long)(d->send.least_start >> 20), d->send.passes,
+	snprintf(why, sizeof(why), STREAM_TOO_BUSY ", after %u passes%s", d->send.passes,
 		 d->way.brakes ? ", though it was slowed down" : "");
 	qemu_send_stop(d, why);
 }

@@ -511,6 +511,7 @@ int qemu_send(void *drv, struct domain *d, const struct send_params *params, dri
 		return r;
 	qemu_send_forget(d);
 	d->send = send;
+	d->info.sent_bytes = d->info.total_bytes = d->info.remaining_bytes = 0;
 	d->way = params->way;
 	d->record.carries = qemu_carry_count(d);
 	qemu_way_set(d, true, source_capable);

@@ -357,7 +357,7 @@ A node receives at its addresses on the ring. *node set n2 migration_address=10.
 
 A node that lacks memory, the processor model, a device or a volume is refused with that reason. A node that you name is also refused if it has an older QEMU, another accelerator, or less than the guest's own *cpu*; *--force* tries it all the same. A missing bridge or address fails the migration before anything is sent.
 
-If the guest writes its memory faster than that is sent, the downtime is doubled every three passes, up to 1 s. Then the migration begins anew, with four streams if it is plain; then the guest is slowed down, and then Domus gives up and says how much was left.
+If the guest writes its memory faster than that is sent, the downtime is doubled every three passes, up to 1 s. Then the migration begins anew, with four streams if it is plain; then the guest is slowed down, and then Domus gives up and says why.
 
 *--with-disks* takes volumes along that lie in a node's own folder, into the target's folder of the same pool; *node drain --with-disks* does so for all guests. The old files are removed afterwards, and a thin copy becomes a whole one. Volumes with snapshots or thin copies, and ISOs that other guests have too, cannot go along. If the source's agent dies in the last pass of such a migration, the guest stands still until the agent is back.
 

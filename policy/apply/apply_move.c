@@ -252,7 +252,6 @@ static void try_harder(struct model *m, struct guest *g, const char *why)
 	g->move.target.epoch = m->index;
 	g->move.deadline_us = m->time_us + ha_conf_default.move_deadline_us;
 	g->move.loaded = false;
-	g->move.failed[0] = '\0';
 	operation_order(m, g, OP_PREPARE_IN, &g->move.target);
 	guest_note(m, g, SAY(why, "; the migration begins anew", g->manner.streams > 1 ? " with several streams" : "", ", and may slow the guest down"));
 }
@@ -262,6 +261,8 @@ void move_send_failed(struct model *m, struct guest *g, const struct operation *
 		      const struct command *c)
 {
 	(void)op;
+	if (c->too_busy)
+		g->move.failed[0] = '\0'; /* the target only saw the stream end */
 	if (c->too_busy && !g->manner.brakes && g->state == GUEST_MIGRATING && is_missed(m, g))
 		try_harder(m, g, c->text);
 	else
@@ -337,6 +338,12 @@ int apply_report_loaded(struct model *m, const struct command *c, struct err *re
 	return 0;
 }
 
+/* The target's QEMU has objected to the stream, so the source will report too. It alone knows whether it gave up on a busy guest. */
+static bool source_will_tell(const struct guest *g)
+{
+	return g->manner.new_way && g->move.failed[0] && !g->move.sent && !g->move.loaded;
+}
+
 int apply_report_broken(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
@@ -345,6 +352,8 @@ int apply_report_broken(struct model *m, const struct command *c, struct err *re
 		return -ENOENT;
 	if (move_is(g, c->epoch) && g->move.phase == MOVE_PREPARING)
 		failed_at_source(m, g, c->text);
+	else if (move_is(g, c->epoch) && source_will_tell(g))
+		hurry(m, g);
 	else if (move_is(g, c->epoch))
 		cancel_sending(m, g, c->text);
 	else if (g->move.phase == MOVE_ACTIVATING && g->owner.epoch == c->epoch)
