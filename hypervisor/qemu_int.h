@@ -65,6 +65,7 @@ struct qemu_send {
 	bool finishing;		/* the mirrors were told to end */
 	unsigned int braked;	/* rungs of the ladder with the brake pulled */
 	uint64_t rung_start;	/* @least_start at the last rung */
+	uint32_t rung_ms;	/* of the migration, when this rung began */
 	struct stream_out *stream; /* while no address has answered yet */
 	uint64_t max_bytes_per_s;
 	int64_t deadline_us;

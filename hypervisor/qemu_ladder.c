@@ -8,8 +8,9 @@
 #include <stdio.h>
 
 #define PASSES_PER_RUNG 3
-#define BRAKED_RUNGS \
-	5 /* QEMU brakes harder every second pass, by 25 %: by then the guest nearly stands */
+/* QEMU brakes harder by 25 % every second pass, but at most every 2 s: after these the guest nearly stands. */
+#define BRAKED_RUNGS    5
+#define BRAKED_RUNG_MS  6000
 
 static void give_up(struct domain *d)
 {
@@ -34,8 +35,10 @@ void qemu_ladder_pass(struct domain *d)
 	struct qemu_send *s = &d->send;
 	bool shrunk;
 
-	if (++s->passes % PASSES_PER_RUNG)
+	if (++s->passes % PASSES_PER_RUNG ||
+	    (s->braked && d->info.total_ms - s->rung_ms < BRAKED_RUNG_MS))
 		return;
+	s->rung_ms = d->info.total_ms;
 	shrunk = has_shrunk(s);
 	if (s->downtime_ms < QEMU_DOWNTIME_MAX_MS) {
 		s->downtime_ms = s->downtime_ms * 2 > QEMU_DOWNTIME_MAX_MS ? QEMU_DOWNTIME_MAX_MS
