@@ -124,7 +124,8 @@ def test_plugged_volumes_and_vlans(cluster: list[Machine]) -> None:
     run_guest(cluster, "plug1", 9, "8M")
     shown = domus(first, "guest show plug1")
     cgroup = f"/sys/fs/cgroup/domus-guests/{shown['uuid']}.guest"
-    assert first.sh(f"cat {cgroup}/cpu.weight {cgroup}/cgroup.procs").split() == ["100", str(shown["domain"]["pid"])]
+    assert first.sh(f"cat {cgroup}/cpu.weight").strip() == "100"
+    assert str(shown["domain"]["pid"]) in first.sh(f"cat {cgroup}/cgroup.procs").split()    # KVM adds a thread of the kernel
     domus(first, "guest disk add plug1 8M")
     domus(first, "guest nic add plug1 br0 vlan=8")
     domus(first, "guest pause plug1")
