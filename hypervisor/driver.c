@@ -16,6 +16,7 @@ static const char *const domain_state_names[DOMAIN_STATE_MAX] = {
 	[DOMAIN_POWERED_OFF] = "powered-off",
 	[DOMAIN_CRASHED] = "crashed",
 	[DOMAIN_IO_ERROR] = "io-error",
+	[DOMAIN_FROZEN] = "frozen",
 	[DOMAIN_ENDING] = "ending",
 };
 TABLE_DEFINE(domain_state, enum domain_state, DOMAIN_STATE_MAX);
@@ -53,7 +54,7 @@ TABLE_DEFINE(step, enum step, STEP_MAX);
 
 /* A bit for each state in which the step may begin. create and prepare_in begin with no domain. */
 static const unsigned int step_states[STEP_MAX] = {
-	[STEP_CONT] = IN(CREATED) | IN(PAUSED) | IN(IO_ERROR),
+	[STEP_CONT] = IN(CREATED) | IN(PAUSED) | IN(FROZEN) | IN(IO_ERROR),
 	[STEP_PAUSE] = IN(RUNNING),
 	[STEP_SHUTDOWN] = IN(RUNNING) | IN(SENDING),
 	[STEP_SEND] = IN(RUNNING) | IN(PAUSED),

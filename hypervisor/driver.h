@@ -28,6 +28,7 @@ enum domain_state {
 	DOMAIN_LOADED,		/* has received everything; waits for activate */
 	DOMAIN_RUNNING,
 	DOMAIN_PAUSED,		/* by a person */
+	DOMAIN_FROZEN,		/* it ran, and domus-guardd has stopped it (rule G2); only cont and kill are allowed */
 	DOMAIN_SENDING,		/* still runs (or is in its last pass) while its state is sent */
 	DOMAIN_SENT,		/* everything sent and confirmed by the target; stands still until resume_source or kill */
 	DOMAIN_POWERED_OFF,	/* the guest ended itself; the process still stands, so that the cause can be read */
@@ -132,6 +133,7 @@ struct domain_args {
 	const char *const *disk_paths;		/* one for each spec_volume, from storage */
 	const char *const *disk_formats;	/* "raw" or "qcow2", likewise; NULL: all are raw */
 	const bool *disk_shared;		/* other guests have it open too, likewise; NULL: none is */
+	bool unlocked;				/* images are opened without their locks: a frozen process holds them */
 	bool restores;				/* incoming only: a keeper brings the stream, and nobody listens */
 	const struct hosts *listen_hosts;	/* incoming only: the node's addresses for the stream */
 	struct stream_way way;			/* incoming only */
@@ -171,7 +173,7 @@ struct driver_ops {
 	 * is left: @done says why, and DOMAIN_EV_GONE follows it. -EBUSY: another process has locked a disk. That may pass by itself. */
 	int (*create)(void *drv, const struct domain_args *args, driver_done_fn *done, void *ctx, struct domain **ret_domain,
 		      struct err *ret_err);
-	/* Runs the vCPUs of a CREATED, PAUSED or IO_ERROR domain (the failed I/O is tried again). The gate is the caller's, at this very moment. */
+	/* Runs the vCPUs of a CREATED, PAUSED, FROZEN or IO_ERROR domain (the failed I/O is tried again). The gate is the caller's, at this very moment. */
 	int (*cont)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
 	int (*pause)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
 	/* Asks the guest to power off (ACPI). Done = asked. */

@@ -10,6 +10,7 @@
 #include "cluster/log_store.h"
 #include "cluster/order.h"
 #include "fence/device.h"
+#include "guard/guard.h"
 #include "hypervisor/driver.h"
 #include "policy/device.h"
 #include "policy/ha.h"
@@ -50,6 +51,7 @@ struct engine_parts {
 	struct storage *storage;
 	struct driver driver;
 	struct fence_runner fence;
+	struct guard_link guard;
 	/* For people; called from the loop. May be NULL. @priority as in base/log.h. */
 	void (*log)(void *ctx, int priority, const char *text);
 	void *log_ctx;
