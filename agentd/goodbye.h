@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Says to the cluster that this node leaves the ring for a moment, so that nobody fences it for a restart of corosync. */
+ * Says to the cluster that this node leaves the ring for a moment, so that it is neither fenced nor frozen (rule G8). */
 #ifndef DOMUS_AGENT_GOODBYE_H
 #define DOMUS_AGENT_GOODBYE_H
 
@@ -9,7 +9,7 @@
 
 struct goodbye;
 
-/* Told, or given up: corosync may end. From the loop. */
+/* Told, or given up: corosync, or the agent, may end. From the loop. */
 typedef void goodbye_said_fn(void *ctx);
 
 /* @engine outlives it; @children too. */
@@ -21,6 +21,8 @@ struct goodbye *goodbye_new(const struct env *env, const struct children *childr
  * cannot reach the majority. @said comes once for each call, within 3 s.
  */
 void goodbye_say(struct goodbye *g);
+/* The same when the agent itself ends: for two minutes, and only while the guard is on. */
+void goodbye_agent(struct goodbye *g);
 void goodbye_free(struct goodbye *g); /* accepts NULL */
 
 #endif

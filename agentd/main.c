@@ -51,6 +51,7 @@ struct agent {
 	struct engine *engine;
 	struct ctl *ctl;
 	struct env_timer *leaving, *listening;
+	bool ends;
 	int status;
 };
 
@@ -94,8 +95,11 @@ static void refused(void *ctx)
 /* Guests go on without an agent; the next one adopts them. */
 static void asked_to_end(void *ctx)
 {
+	struct agent *a = ctx;
+
 	log_info("ending; the guests of this node go on");
-	loop_quit(((struct agent *)ctx)->loop);
+	a->ends = true;
+	goodbye_agent(a->goodbye);
 }
 
 /*
@@ -197,7 +201,12 @@ static void corosync_ending(void *ctx)
 
 static void goodbye_said(void *ctx)
 {
-	corosync_end_allow(((struct agent *)ctx)->corosync_end);
+	struct agent *a = ctx;
+
+	if (a->ends)
+		loop_quit(a->loop);
+	else
+		corosync_end_allow(a->corosync_end);
 }
 
 static int run(struct agent *a, struct err *ret_err)

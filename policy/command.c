@@ -80,6 +80,14 @@ static const struct field command_rows[] = {
 	ROW(60, U32, command, daily, .since = 6),
 	ROW(61, U32, command, weekly, .since = 6),
 	ROW(62, U32, command, monthly, .since = 6),
+	ROW(67, U32, command, terms.away_s, .since = 7),
+	ROW(68, U32, command, terms.disk_ms, .since = 7),
+	ROW(69, U32, command, terms.lease_ms, .since = 7),
+	ROW(70, BOOL, command, terms.leaves, .since = 7),
+	ROW(71, U32, command, terms.ring_ms, .since = 7),
+	TEXT(72, command, terms.text, .since = 7),
+	ROW(73, U32, command, terms.watchdog_s, .since = 7),
+	ROW(74, BOOL, command, softdog, .since = 7),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

@@ -76,6 +76,8 @@ struct command {
 	VEC(struct fence_conf_param) params;
 	facts facts, unset;
 	offers offers;
+	struct guard_terms terms;	/* CMD_GUARD_TERMS; since level 7, as the next one */
+	bool softdog;			/* CMD_GUARD_SET */
 	bool devices;			/* CMD_GUEST_CHANGE; since level 6 */
 	bool with_disks, plain, too_busy;	/* of migrations; since level 6, as the next two */
 	uint32_t mib_per_s, streams;

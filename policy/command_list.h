@@ -217,3 +217,16 @@ COMMAND(REPORT_STANDS, report_stands, "report-stands", 6, "name operation")
 COMMAND(MEMORY_DISCARD, memory_discard, "memory-discard", 6, "name")
 /* people; a clone gets the memory of `from`, whose index is `epoch`; guest: the definition to run with */
 COMMAND(MEMORY_SHARE, memory_share, "memory-share", 6, "name from epoch guest")
+
+/* ---- the guard ---- */
+
+/* people; ok: on */
+COMMAND(GUARD_SET, guard_set, "guard-set", 7, "ok softdog")
+/* agents, of their own node */
+COMMAND(GUARD_TERMS, guard_terms, "guard-terms", 7,
+	"node incarnation terms.away_s terms.disk_ms terms.lease_ms terms.leaves terms.ring_ms "
+	"terms.text terms.watchdog_s")
+/* agents; domus-guardd holds a lease by the terms of index `epoch` */
+COMMAND(GUARD_KEPT, guard_kept, "guard-kept", 7, "node incarnation epoch")
+/* the leader; it has waited long enough since it applied the absence of index `epoch` */
+COMMAND(GUARD_EXPIRED, guard_expired, "guard-expired", 7, "node epoch executor")

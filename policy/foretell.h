@@ -33,9 +33,9 @@ extern const struct foretell_times foretell_times_default;
 
 /* One thing that policy orders. Times count from the beginning. */
 struct foretold_step {
-	enum command_kind kind;		/* GUEST_START, GUEST_STOP, MOVE_BEGIN, FENCE */
+	enum command_kind kind;		/* GUEST_START, GUEST_STOP, MOVE_BEGIN, FENCE, GUARD_EXPIRED */
 	int64_t begins_us, ends_us;	/* INT64_MAX: not within the time that was looked at */
-	char subject[MODEL_NAME_MAX];	/* the guest; of FENCE the node */
+	char subject[MODEL_NAME_MAX];	/* the guest; of the last two kinds the node */
 	uint32_t from, to;		/* nodes; 0: none */
 	bool anyway;			/* also without what is assumed */
 	char why[MODEL_TEXT_MAX];

@@ -73,6 +73,7 @@ static const char *const proof_kind_names[PROOF_KIND_MAX] = {
 	[PROOF_FENCED] = "fenced",
 	[PROOF_CONFIRMED] = "confirmed",
 	[PROOF_RESTARTED] = "restarted",
+	[PROOF_EXPIRED] = "expired",
 };
 TABLE_DEFINE(proof_kind, enum proof_kind, PROOF_KIND_MAX)
 

@@ -287,6 +287,7 @@ struct guest {
 	VEC(struct failure) failures;	/* the oldest first; of each node the newest 32 */
 	VEC(struct move_miss) misses;	/* by node; since level 5 */
 	uint32_t last_node;		/* where its last process ended: it may come back there (room.h); 0: not known; since level 5 */
+	uint32_t frozen_on;		/* the node that lost it by expiry (guard_left_frozen); since level 7 */
 	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */
 	VEC(struct reason) reasons;	/* the newest last */
 };
@@ -319,6 +320,7 @@ enum proof_kind {
 	PROOF_FENCED,
 	PROOF_CONFIRMED,
 	PROOF_RESTARTED,
+	PROOF_EXPIRED,		/* that life may go on, but it writes nothing; since level 7 */
 	PROOF_KIND_MAX,
 	PROOF_KIND_INVALID = -1
 };
@@ -377,6 +379,25 @@ struct fence_conf_param {
 	char value[MODEL_PATH_MAX];
 };
 
+/* What a node's agent says of its guard (policy/guard.h). Since level 7. */
+struct guard_terms {
+	uint32_t lease_ms;		/* that it takes with each answered tick; 0: it is not guarded */
+	uint32_t ring_ms, disk_ms;	/* parts of the TTL */
+	uint32_t watchdog_s;
+	bool leaves;			/* its agent or its corosync is about to end, */
+	uint32_t away_s;		/* and wants to be back within this time */
+	char text[MODEL_TEXT_MAX];	/* its watchdog's name, or why it is not guarded */
+};
+
+/* Of a node's present life. Invariant: while @bound_ms is not 0, that life holds no longer lease. */
+struct node_guard {
+	uint64_t index;			/* at which the node's @terms were set; 0: never */
+	bool kept;			/* domus-guardd goes by them */
+	uint32_t bound_ms;		/* 0: expiry proves nothing */
+	uint64_t absent;		/* index since which that life is not online, and takes no lease; 0: it is online */
+	int64_t grace_us;		/* ledger time before which its guests are not given away */
+};
+
 struct node {
 	uint32_t id;
 	char name[MODEL_NAME_MAX];
@@ -412,6 +433,8 @@ struct node {
 	char version[MODEL_VERSION_MAX];	/* of its agent; "": not told */
 	facts facts;			/* set by people, programs and its agent */
 	offers offers;			/* sorted; none: not known. Since level 6 */
+	struct node_guard guard;
+	struct guard_terms terms;
 	/* fencing */
 	char fence_agent[MODEL_NAME_MAX];	/* "": none */
 	VEC(struct fence_conf_param) fence_params;
@@ -630,6 +653,9 @@ struct rules;
 struct model {
 	char cluster[MODEL_NAME_MAX];	/* its name for people */
 	struct model_disarmed disarmed;
+	struct {
+		bool on, softdog;	/* what people want, and accept; since level 7 */
+	} guard;
 	VEC(struct policy_version) policies;	/* the newest last: that one is in force */
 	struct rules *rules;		/* made of its text (model_take_rules); owned; NULL: none */
 	struct model_forced forced;

@@ -26,6 +26,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "backup", "copies of guests in a folder", cli_backup_verbs },
 	{ "image", "disks as files from elsewhere, or for elsewhere", cli_image_verbs },
 	{ "pool", "where volumes are kept", cli_pool_verbs },
+	{ "guard", "fail over by watchdogs, without fence devices", cli_guard_verbs },
 	{ "fence", "how a lost node is switched off", cli_fence_verbs },
 	{ "ledger", "what the nodes have agreed on, as a log and a file", cli_ledger_verbs },
 	{ "check", "what is set up unwisely", cli_check_verbs },

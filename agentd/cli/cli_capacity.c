@@ -7,6 +7,7 @@
 #include "policy/capacity.h"
 #include "policy/room.h"
 #include "text.h"
+#include "policy/guard.h"
 
 #include <stdlib.h>
 
@@ -77,7 +78,7 @@ static const char *what_is_missing(const struct capacity_loss *l)
 
 static bool waits_for_person(const struct node *n)
 {
-	return !n->fence_agent[0] && !n->arbiter;
+	return !n->fence_agent[0] && !guard_proves(n) && !n->arbiter;
 }
 
 /* 0 while agents of an older version are here, which do not count it. */

@@ -40,8 +40,20 @@ static void show_proof(struct cli *cli, const json_t *proof, int64_t now_us)
 	if (!json_is_object(proof))
 		return;
 	text_ago(&when, now_us, cli_int(proof, "time_us"));
+	if (!strcmp(cli_str(proof, "kind"), "expired")) {
+		show_linef(cli, "proof", "its guard had expired %s", buf_cstr(&when));
+		return;
+	}
 	show_linef(cli, "proof", "%s by %s, %s", cli_str(proof, "kind"), cli_str(proof, "by"),
 		   buf_cstr(&when));
+}
+
+static void show_guard(struct cli *cli, const json_t *guard)
+{
+	if (cli_bool(guard, "armed"))
+		show_linef(cli, "guard", "%s; expiry is awaited for %s", cli_str(guard, "watchdog"), cli_str(guard, "wait"));
+	else if (guard)
+		show_linef(cli, "guard", "none: %s", cli_str(guard, "why_not"));
 }
 
 static void show_node(struct cli *cli, const struct reply *r)
@@ -62,6 +74,7 @@ static void show_node(struct cli *cli, const struct reply *r)
 	show_linef(cli, "cpus", "%" PRId64, cli_int(n, "cpus"));
 	facts_show(cli, json_object_get(n, "facts"));
 	show_line(cli, "fencing", cli_str(n, "fence_agent"));
+	show_guard(cli, json_object_get(n, "guard"));
 	show_proof(cli, json_object_get(n, "proof"), r->now_us);
 	show_line(cli, "incarnation", cli_str(n, "incarnation"));
 	show_index(cli, r);

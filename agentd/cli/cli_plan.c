@@ -7,6 +7,7 @@
 #include "outline/outline.h"
 #include "policy/foretell.h"
 #include "text.h"
+#include "policy/guard.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -114,6 +115,7 @@ static const char *step_verb(const struct foretold_step *s)
 	case CMD_GUEST_STOP: return "stop";
 	case CMD_MOVE_BEGIN: return "migrate";
 	case CMD_FENCE: return "fence";
+	case CMD_GUARD_EXPIRED: return "expire";
 	default: return "?";
 	}
 }
@@ -232,14 +234,26 @@ static void add_count(struct buf *out, size_t n, const char *what, const char *r
 		buf_printf(out, "%s%zu %s%s%s", out->len ? "; " : "", n, what, n == 1 ? "" : "s", rest);
 }
 
-static void show_majority(struct cli *cli, const struct majority *v)
+static bool has_guards(const struct model *m)
+{
+	struct map_iter it = { 0 };
+	const struct node *n;
+
+	while ((n = map_next(m->nodes, &it)))
+		if (guard_proves(n))
+			return true;
+	return false;
+}
+
+static void show_majority(struct cli *cli, const struct model *m, const struct majority *v)
 {
 	if (!v->missing)
 		return;
 	fprintf(cli->io->out, "\nthe majority would be missing: %u of %u votes are needed, %u would be left\n", v->needed, v->voters, v->left);
 	if (v->left)
-		fputs("guests on the other nodes would run on, but no guest would be started, moved or stopped, and no node fenced,\n"
-		      "until enough nodes are back, or a person has seen that they are off and says: domus ledger force\n", cli->io->out);
+		fprintf(cli->io->out, "guests on the other nodes would %s no guest would be started, moved or stopped, and no node fenced,\n"
+		      "until enough nodes are back, or a person has seen that they are off and says: domus ledger force\n",
+			has_guards(m) ? "be frozen where a guard is armed;" : "run on, but");
 }
 
 static void show_foretold(struct cli *cli, const struct wish *w, const struct foretold *f)
@@ -258,7 +272,7 @@ static void show_foretold(struct cli *cli, const struct wish *w, const struct fo
 		buf_printf(&sum, "%sit would not come to rest within a day", sum.len ? "; " : "");
 	if (sum.len)
 		fprintf(cli->io->out, "\n%s\n", buf_cstr(&sum));
-	show_majority(cli, &f->majority);
+	show_majority(cli, w->m, &f->majority);
 }
 
 static json_t *node_or_null(const struct model *m, uint32_t node)

@@ -103,7 +103,11 @@ Options may stand anywhere after the noun.
 
 *disarm*, *arm*
 	Keeps policy's hands off while people work on the network or on storage: no node is fenced, nothing is recovered, restarted or moved by
-	itself. What people order is done. *status* says so until *arm*; what is lost by then is seen to at once.
+	itself. What people order is done. *status* says so until *arm*; what is lost by then is seen to at once. The guard rests meanwhile, so no guest freezes.
+
+*guard on* [*--softdog*], *guard off*, *guard status*
+	With the guard on, a lost node's guests start elsewhere without a fence device and without a person: see *domus-guard*(7). *guard on* arms each node that has
+	a watchdog, and says why the others cannot; its exit status is 1 while no node can. *--softdog* accepts the kernel's software watchdog.
 
 *request* _ID_
 	What became of an order whose outcome was not known in time (exit code 6). The id stands in the
@@ -666,4 +670,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands
+*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands

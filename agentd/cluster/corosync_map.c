@@ -11,6 +11,7 @@
 
 #define NODES_MAX COROSYNC_NODES_MAX
 #define LINKS_MAX 8
+#define QDEVICE_DEFAULT_MS 30000
 #define COEFFICIENT_DEFAULT_MS 650	/* corosync.conf(5) */
 #define REMOVE_IT "remove it from corosync.conf and restart corosync"
 
@@ -201,6 +202,14 @@ static uint32_t read_coefficient(cmap_handle_t h)
 	return cmap_get_uint32(h, "totem.token_coefficient", &ms) == CS_OK ? ms : COEFFICIENT_DEFAULT_MS;
 }
 
+static uint32_t read_qdevice(cmap_handle_t h)
+{
+	char model[16];
+
+	read_word(h, "quorum.device.model", "", model, sizeof(model));
+	return model[0] ? read_number(h, "quorum.device.sync_timeout") ?: QDEVICE_DEFAULT_MS : 0;
+}
+
 /* Its name as it is written, to be judged: struct corosync_node has none that is too long. */
 static void read_named(cmap_handle_t h, size_t i, struct corosync_named *ret)
 {
@@ -257,6 +266,7 @@ void corosync_map_settings(struct corosync_settings *ret)
 	s.token_ms = read_number(h, "runtime.config.totem.token");
 	s.consensus_ms = read_number(h, "runtime.config.totem.consensus");
 	s.coefficient_ms = read_coefficient(h);
+	s.qdevice_ms = read_qdevice(h);
 	s.known = read_options(h, s.option);
 	cmap_finalize(h);
 	*ret = s;

@@ -3,6 +3,7 @@
 #include "api_priv.h"
 #include "check.h"
 #include "policy/device.h"
+#include "policy/guard.h"
 
 #include <stdio.h>
 
@@ -189,7 +190,9 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 		if (s.ledger.silent[i] != s.node || !n_own)
 			silent_alarm(api, s.ledger.silent[i], j);
 	while ((n = map_next(engine_model(api->engine)->nodes, &it)))
-		fence_alarm(api, &s, n, j);
+		if (!guard_is_awaited(engine_model(api->engine), n))
+			fence_alarm(api, &s, n, j);
+	api_guard_alarms(engine_model(api->engine), &s, j);
 	api_backup_alarms(api, j);
 	api_copies_alarms(engine_model(api->engine), j);
 	pool_alarms(engine_model(api->engine), j);

@@ -163,7 +163,7 @@ void api_why(void *ctx, struct call *call)
 	api_node_json(j, "node", engine_model(api->engine), g->owner.node);
 	api_ready_json(j, g);
 	api_reasons_json(j, engine_model(api->engine), g);
-	jsonw_kv_str(j, "state", guest_state_text(g->state));
+	jsonw_kv_str(j, "state", api_guest_state(ctx, g));
 	jsonw_object_end(j);
 	call_answer(call);
 }

@@ -77,6 +77,11 @@ void api_memory_json(struct jsonw *j, const struct guest *g);
 void api_backups_json(struct jsonw *j, const struct guest *g);
 void api_backup_alarms(struct api *api, struct jsonw *j);
 
+/* api_guard.c: the key "guard"; a guest's state, which is "frozen" where only this node knows that. */
+void api_guard_json(const struct model *m, const struct node *n, struct jsonw *j);
+const char *api_guest_state(struct api *api, const struct guest *g);
+void api_guard_alarms(const struct model *m, const struct engine_status *s, struct jsonw *j);
+
 /* The lists that `status` has in it too. */
 void api_alarms_json(struct api *api, struct jsonw *j);
 void api_nodes_json(struct api *api, struct jsonw *j);

@@ -9,6 +9,7 @@
 #include "policy/nic.h"
 #include "policy/room.h"
 #include "policy/sites.h"
+#include "policy/guard.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -228,7 +229,7 @@ static void check_fence(const struct check_facts *f, findings *ret)
 {
 	static const struct advice none = {
 		SEVERITY_WARNING, "when it is lost, its guests are not started elsewhere before a person says that it is off",
-		"domus fence set NODE AGENT KEY=VALUE...; without one: domus node confirm-off NODE each time"
+		"domus fence set NODE AGENT KEY=VALUE..., or domus guard on; without both: domus node confirm-off NODE each time"
 	};
 	static const struct advice unfenced = {
 		SEVERITY_ERROR, "its guests stay down until it is proven off", "power it off, look that it is, then: domus node confirm-off NODE"
@@ -252,6 +253,8 @@ static void check_fence(const struct check_facts *f, findings *ret)
 
 	while ((n = map_next(f->model->nodes, &it))) {
 		snprintf(about, sizeof(about), "node %s", n->name);
+		if (!n->fence_agent[0] && (guard_proves(n) || (n->arbiter && f->model->guard.on)))
+			continue;
 		if (!n->fence_agent[0])
 			finding_add(ret, &none, about, "it has no fence device");
 		else if (n->fence_attempts && !node_online(n) && n->state != NODE_FENCED)
@@ -370,7 +373,7 @@ static void (*const checks[])(const struct check_facts *, findings *) = {
 	check_current, check_corosync, check_crypto, check_links,  check_ring,
 	check_token,   check_consensus, check_voters, check_joined, check_fence, check_macs,
 	check_versions, check_memory, check_pools,	check_shared, check_host,
-	check_programs, check_copies,
+	check_programs, check_copies, check_guard,
 };
 
 void check_all(const struct check_facts *f, findings *ret)

@@ -18,6 +18,9 @@ void finding_add(findings *ret, const struct advice *a, const char *about, const
 /* check_programs.c */
 void check_programs(const struct check_facts *f, findings *ret);
 
+/* api_guard.c */
+void check_guard(const struct check_facts *f, findings *ret);
+
 /* check_ring.c */
 void check_ring(const struct check_facts *f, findings *ret);
 

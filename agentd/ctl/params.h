@@ -35,6 +35,7 @@ struct params {
 	uint64_t size, after, index, max, timeout_ms, at, as_of;
 	bool force, later, now, stop, power_on, state, dry_run, arbiter, sparse, shared, thin, brief;
 	bool with_disks, plain;
+	bool softdog;
 	struct json_t *spec, *text, *data, *facts, *params;	/* borrowed from the request */
 };
 

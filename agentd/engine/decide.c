@@ -182,7 +182,7 @@ static void note_silence(struct engine *e)
 	while ((n = map_next(state_model(e->state)->nodes, &it))) {
 		struct command c = { .kind = CMD_NODE_SILENT, .node = n->id, .incarnation = n->incarnation };
 
-		if (is_news(e, n, &c.ok))
+		if (is_news(e, n, &c.ok) || expiry_is_due(e, n, &c))
 			propose(e, &c);
 	}
 }

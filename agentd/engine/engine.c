@@ -368,8 +368,12 @@ static void turn(void *ctx)
 	request_tell(e);
 	half_turn(e);
 	close_gate(e);
-	if (current)
+	lease_turn(e);
+	expiry_turn(e);
+	if (current) {
+		terms_turn(e);
 		carry_out(e);
+	}
 	e->was_current = current;
 	compare_turn(e, current);
 	decide_turn(e);
@@ -394,6 +398,7 @@ static void tick(void *ctx)
 	if (++e->ticks % SYNC_TICKS == 0)
 		e->sync = true;
 	decide_tick(e);
+	lease_tick(e);
 	ledger_tick(e->ledger, env_now(&e->parts.env), engine_clock(e), &out);
 	engine_run(e, &out);
 }
@@ -542,6 +547,7 @@ static void on_lost(void *ctx, const char *why)
 	ledger_effects out = { 0 };
 
 	STRCPY(e->away, why);
+	e->terms.leaves_until = (struct mono){ 0 };
 	if (e->ledger) {
 		queues_empty(e);
 		ledger_order_lost(e->ledger, env_now(&e->parts.env), &out);
@@ -615,7 +621,7 @@ static int exec_order(void *ctx, const struct command *c, exec_told_fn *told, vo
 static bool exec_gate(void *ctx)
 {
 	struct engine *e = ctx;
-	bool open = engine_current(e);
+	bool open = engine_current(e) && lease_allows(e);
 
 	if (!open)
 		e->sync = true;
@@ -715,5 +721,6 @@ void engine_free(struct engine *e)
 	vec_free(&e->waiters);
 	vec_free(&e->deciding);
 	vec_free(&e->digests);
+	vec_free(&e->absences);
 	free(e);
 }

@@ -100,6 +100,7 @@ struct engine_status {
 	const char *node_name;		/* never NULL */
 	int64_t clock_us;		/* what times are measured by here: the wall clock, or ledger time where that is ahead of it */
 	bool current;			/* quorate, open and caught up: what is shown is the cluster's, not just ours */
+	bool frozen;			/* this node's guard has run out: its guests stand still */
 	char why_not[ERR_TEXT_MAX];	/* one sentence for people; "" when current */
 };
 void engine_status(struct engine *e, struct engine_status *ret);
@@ -194,6 +195,13 @@ int engine_visit(struct engine *e, const char *guest, const struct visit *visit,
 
 /* Whether this node can run a fence agent: 0, or a negative errno with a sentence that says what is missing. */
 int engine_fence_agent(const struct engine *e, const char *agent, struct err *ret_err);
+
+/*
+ * This agent or its corosync is about to end, and wants to be back within @away_s; 0: the host goes down (rule G8).
+ * The leases that this takes are asked for, and given back if nothing ends. may_leave: all are in force, or none is needed.
+ */
+void engine_leave(struct engine *e, uint32_t away_s);
+bool engine_may_leave(struct engine *e);
 
 /* As exec_node_down: for a node that cannot reach the majority. */
 void engine_node_down(struct engine *e);

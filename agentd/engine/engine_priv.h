@@ -36,6 +36,35 @@ struct half {
 	char why[ERR_TEXT_MAX];		/* what the last try said, or "" */
 };
 
+/* This node's guard, see lease.c. */
+struct lease {
+	struct {
+		uint64_t number;
+		struct guard_stamp sent;
+	} ticks[16];			/* the last ones, by their numbers */
+	struct guard_lease held;	/* the last one that domus-guardd was given */
+	uint64_t thaw;			/* likewise */
+	bool frozen;			/* as the log has it */
+	struct guard_stamp frozen_at;
+};
+
+/* What this node wants its guard record to say, see terms.c. */
+struct terms {
+	uint32_t ring_ms, disk_ms;	/* @ring_ms 0: not measured */
+	uint64_t measured_term;
+	struct mono measure_at;
+	struct mono leaves_until;	/* see engine_leave */
+	uint32_t away_s;
+	bool proposing;
+};
+
+/* When this agent has first seen that absence of a guarded node, see expiry.c. */
+struct absence {
+	uint32_t node;
+	uint64_t index;
+	struct guard_stamp since;
+};
+
 struct engine {
 	struct engine_conf conf;
 	struct engine_parts parts;
@@ -79,6 +108,9 @@ struct engine {
 	uint64_t asked;			/* the last tick that a reader waits for (rule L14); 0: none */
 	char not_adopted[ERR_TEXT_MAX];		/* why it is not known what runs here, or "" */
 	struct half half;
+	struct lease lease;
+	struct terms terms;
+	VEC(struct absence) absences;
 	struct mono off_ends;		/* up to then a killed `off` may still be on its way; 0: none */
 	engine_watch_fn *watch;
 	void *watch_ctx;
@@ -106,6 +138,20 @@ void decide_tick(struct engine *e);		/* tells the ledger who is to go, and the m
 void decide_forget(struct engine *e);		/* before the model is replaced or freed */
 void decide_on_restored(struct engine *e);		/* the state is another: what of ours is in it? */
 void decide_on_applied(struct engine *e, const struct command_id *id, const struct err *err);
+
+/* lease.c: rules G1, G5, G6 */
+const struct guard_state *lease_guardd(const struct engine *e);	/* NULL: not connected */
+const struct node *lease_holder(const struct engine *e);	/* this node, if the model has this life online */
+void lease_tick(struct engine *e);		/* before the tick is sent */
+void lease_turn(struct engine *e);
+bool lease_allows(const struct engine *e);
+
+/* terms.c: rules G3, G7, G8 */
+void terms_turn(struct engine *e);		/* while this node is current */
+
+/* expiry.c: rule G4 */
+void expiry_turn(struct engine *e);
+bool expiry_is_due(struct engine *e, const struct node *n, struct command *ret);
 
 /* half.c: rule L9 */
 void half_turn(struct engine *e);

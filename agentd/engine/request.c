@@ -245,6 +245,7 @@ void engine_status(struct engine *e, struct engine_status *ret)
 	if (e->unfit.code)
 		ret->ledger.role = LEDGER_FAILED;
 	ret->current = engine_current(e);
+	ret->frozen = e->lease.frozen;
 	if (!ret->current)
 		why_not_current(e, &ret->ledger, &why);
 	STRCPY(ret->why_not, why.text);

@@ -223,6 +223,7 @@ static bool is_in_last_ring(const struct model *m, uint32_t node)
 /*
  * Each node tells its own Pacemaker, since any of them may run none. Pacemaker takes the word for the
  * present: so only a fresh proof is passed on, and only while the open term's ring lacks the node.
+ * An expiry says nothing about Pacemaker's other resources.
  */
 void devices_confirm(struct exec *x)
 {
@@ -237,8 +238,8 @@ void devices_confirm(struct exec *x)
 			n->proof.kind == PROOF_FENCED && !strcmp(n->fence_agent, FENCE_PACEMAKER);
 		const uint64_t *told = map_get_u64(x->confirmed, n->id);
 
-		if (n->state != NODE_FENCED || pacemakers || (told && *told == n->proof.index) ||
-		    is_in_last_ring(m, n->id) ||
+		if (n->state != NODE_FENCED || n->proof.kind == PROOF_EXPIRED || pacemakers ||
+		    (told && *told == n->proof.index) || is_in_last_ring(m, n->id) ||
 		    x->conf.events->ledger_us(x->conf.ctx) - n->proof.time_us > FRESH_US)
 			continue;
 		map_put_u64(x->confirmed, n->id, mem_dup(&n->proof.index, sizeof(n->proof.index)));

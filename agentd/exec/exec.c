@@ -128,7 +128,7 @@ void job_step(struct job *j)
 		return;
 	if (j->op.guest[0] && !strcmp(j->op.guest, j->x->mending) && j->op.kind != OP_KILL)
 		return;
-	if (backup_gives_way(j->x, j->op.guest) && j->op.kind != OP_KILL)
+	if ((backup_gives_way(j->x, j->op.guest) || local_is_frozen(j->x, j->op.guest)) && j->op.kind != OP_KILL)
 		return;
 	steps[j->op.kind](j);
 }

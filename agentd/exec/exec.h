@@ -84,6 +84,9 @@ void exec_device_cancel(struct exec *x, const void *ctx);
 /* The gate has closed: what must not go on without it (fence agents) is ended, and begun anew if it is still ordered later. */
 void exec_gate_closed(struct exec *x);
 
+/* All processes here are known, and the model allows each of them (rule G6). */
+bool exec_may_thaw(const struct exec *x);
+
 /* For the driver's events. */
 void exec_domain_event(struct exec *x, struct domain *d, enum domain_event event, const char *why);
 void exec_domain_found(struct exec *x, struct domain *d);

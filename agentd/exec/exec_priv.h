@@ -228,6 +228,7 @@ struct local *local_add(struct exec *x, const char *guest, struct domain *d, uin
 enum domain_state local_state(const struct exec *x, const struct local *l);
 bool local_is_owner(const struct exec *x, const struct guest *g, uint64_t epoch);	/* this node, by the grant of that epoch */
 void local_end(struct exec *x, struct local *l);		/* kills it unless that is under way */
+bool local_is_frozen(const struct exec *x, const char *guest);
 void local_reconcile(struct exec *x);				/* ends what must not run, reports what differs */
 
 /* jobs: exec.c */

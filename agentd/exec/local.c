@@ -359,6 +359,50 @@ static void map_volumes(struct exec *x, const struct guest *g, struct local *l)
 	volumes_map_as(x, l, moves ? ACCESS_SHARED : ACCESS_PRIVATE);
 }
 
+static void thawed(void *ctx, const struct err *err)
+{
+	struct exec *x = ctx;
+
+	if (err->code)
+		exec_log(x, 3, "a frozen guest cannot go on yet: %s", err->text);
+	else
+		x->conf.events->moved(x->conf.ctx);
+}
+
+/* Rule G6, for a guest that this node owns. A later sync tries again. */
+static void thaw(struct exec *x, const struct guest *g, struct local *l)
+{
+	struct domain_info info;
+	struct err err;
+
+	local_info(x, l, &info);
+	if (info.state != DOMAIN_FROZEN || (g->move.phase == MOVE_SENDING && info.note) || !exec_may_run(x))
+		return;
+	if (driver(x)->cont(x->conf.driver.drv, l->domain, thawed, x, &err) == 0)
+		exec_log(x, 5, "%s was frozen, and goes on", l->guest);
+}
+
+bool local_is_frozen(const struct exec *x, const char *guest)
+{
+	const struct local *l = local_get(x, guest);
+
+	return l && local_state(x, l) == DOMAIN_FROZEN;
+}
+
+bool exec_may_thaw(const struct exec *x)
+{
+	struct map_iter it = { 0 };
+	const struct local *l;
+
+	while ((l = map_next(x->locals, &it))) {
+		const struct guest *g = model_guest(x->conf.model, l->guest);
+
+		if (!g || !(local_is_owner(x, g, l->epoch) || is_target(x, g, l->epoch)))
+			return false;
+	}
+	return x->synced;
+}
+
 static void reconcile_local(struct exec *x, struct local *l)
 {
 	const struct guest *g = model_guest(x->conf.model, l->guest);
@@ -379,6 +423,7 @@ static void reconcile_local(struct exec *x, struct local *l)
 	if (cause_of(x, l) != END_CAUSE_INVALID)
 		finish(x, l, cause_of(x, l), "the guest ended while nobody looked");
 	if (owner) {
+		thaw(x, g, l);
 		room_look(x, l);
 		compare_state(x, g, l);
 		compare_ready(x, g, l);

@@ -40,7 +40,7 @@ bool node_down_took_before(const struct exec *x, const char *guest, uint64_t epo
 static bool may_end(enum domain_state s)
 {
 	return s == DOMAIN_RUNNING || s == DOMAIN_PAUSED || s == DOMAIN_IO_ERROR ||
-	       s == DOMAIN_CREATED;
+	       s == DOMAIN_CREATED || s == DOMAIN_FROZEN;
 }
 
 static void pressed(void *ctx, const struct err *err)

@@ -2,3 +2,4 @@
 ROOMS += guard
 guard.dir := agentd/guard
 guard.may := base
+MANUALS += agentd/guard/guard.7.scd

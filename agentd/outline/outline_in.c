@@ -154,6 +154,10 @@ static const struct key node_keys[] = {
 	{ "ruled", FLAG, false },
 	{ "since_us", TIME, false },
 	{ "fenced_by", NAME, false },
+	{ "guard_disk_ms", COUNT, false },
+	{ "guard_lease_ms", COUNT, false },
+	{ "guard_ring_ms", COUNT, false },
+	{ "guard_watchdog_s", COUNT, false },
 	{ "facts", KEY_OBJECT, 0, FACTS_MAX, false },
 	{ 0 },
 };
@@ -186,6 +190,19 @@ static bool node_name_is_readable(const char *name)
 	return *name;
 }
 
+static void read_guard(json_t *item, struct node *n)
+{
+	n->terms.lease_ms = (uint32_t)key_number(item, "guard_lease_ms", 0);
+	n->terms.disk_ms = (uint32_t)key_number(item, "guard_disk_ms", 0);
+	n->terms.ring_ms = (uint32_t)key_number(item, "guard_ring_ms", 0);
+	n->terms.watchdog_s = (uint32_t)key_number(item, "guard_watchdog_s", 0);
+	if (n->terms.lease_ms)
+		n->guard = (struct node_guard){ .index = 1,
+						.kept = true,
+						.bound_ms = n->terms.lease_ms,
+						.absent = !node_online(n) };
+}
+
 static int read_node(struct reading *r, json_t *item, void *owner)
 {
 	struct node n = {
@@ -207,6 +224,7 @@ static int read_node(struct reading *r, json_t *item, void *owner)
 			r, "\"state\" must be online, maintenance, away, lost, fenced or arbiter");
 	if (map_get(r->names, n.name) || model_node(r->m, n.id))
 		return FAULT(r, "another node has this \"name\" or \"id\"");
+	read_guard(item, &n);
 	put_node(r, mem_dup(&n, sizeof(n)));
 	return read_facts(r, item, &model_node(r->m, n.id)->facts);
 }

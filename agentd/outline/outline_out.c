@@ -6,6 +6,7 @@
 #include "policy/device.h"
 #include "policy/lookup.h"
 #include "policy/sites.h"
+#include "policy/guard.h"
 
 #include <string.h>
 
@@ -211,6 +212,12 @@ static void node_out(struct jsonw *j, const struct node *n)
 	jsonw_kv_u64(j, "cpus", n->cpus);
 	model_json_facts(j, &n->facts);
 	jsonw_kv_str(j, "fenced_by", device_proves(n) ? n->fence_agent : NULL);
+	if (guard_proves(n)) {
+		jsonw_kv_u64(j, "guard_disk_ms", n->terms.disk_ms);
+		jsonw_kv_u64(j, "guard_lease_ms", n->guard.bound_ms);
+		jsonw_kv_u64(j, "guard_ring_ms", n->terms.ring_ms);
+		jsonw_kv_u64(j, "guard_watchdog_s", n->terms.watchdog_s);
+	}
 	jsonw_kv_u64(j, "id", n->id);
 	jsonw_kv_u64(j, "memory_mib", n->memory_mib);
 	jsonw_kv_str(j, "name", n->name);

@@ -66,10 +66,11 @@ NODE
 	{name, id, state, drain, since_us, guests, memory_mib, memory_used_mib, cpus, leader, facts, silent, incarnation, fence_agent, fence_wanted, proof, version,
 	arbiter, going, successor, shutdown}.
 	_going_ is null, or leaves, removed or replaced: a voter that is to be none. _shutdown_ is null, or migrate, stop or wait: what becomes of its guests.
+	node.show adds _guard_, as guard.status has it.
 
 GUEST
 	{name, state, desired, node, memory_mib, vcpus, wants_move, wanted_node, since_us, drains_again_us, reason, ready, move, manager, resource}.
-	_manager_ is domus, pacemaker or nobody; _resource_ is null or the resource of Pacemaker that gave the last order.
+	Only the guest's own node gives the _state_ frozen. _manager_ is domus, pacemaker or nobody; _resource_ is null or the resource of Pacemaker that gave the last order.
 	_ready_ is null for a guest without guest_agent. _move_ is null or {phase, from, to, sent, loaded, began_us, downtime_ms, total_ms, progress}, and
 	_progress_, which only the source tells, {sent_bytes, total_bytes, remaining_bytes}. _drains_again_us_ is 0, or the time at which a migration away from a
 	drained node is tried again.
@@ -94,8 +95,8 @@ specifications and nothing that is under way. "?" marks members that may be left
 	{"format":"domus-outline", "version":1, cluster?, index?, time_us?, policy?, level?, disarmed?, nodes:[...], pools?:[...], guests:[...]}
 
 A node
-	{name, memory_mib, id?, cpus?, state?, ruled?, since_us?, fenced_by?, facts?}.
-	_state_ is online (the default), maintenance, away, lost, fenced or arbiter. _ruled_: a rule and not a person keeps it in maintenance. Without _fenced_by_ a
+	{name, memory_mib, id?, cpus?, state?, ruled?, since_us?, fenced_by?, facts?, guard_lease_ms?, guard_ring_ms?, guard_disk_ms?, guard_watchdog_s?}.
+	_state_ is online (the default), maintenance, away, lost, fenced or arbiter. _ruled_: a rule and not a person keeps it in maintenance. Without _fenced_by_ and _guard_lease_ms_ a
 	person has to confirm that the node is off.
 
 A guest

@@ -38,6 +38,13 @@ METHOD(OUTLINE, outline, "outline", READ,
        MAY(BOOL, brief), MAY(NAME, guest))
 METHOD(ARM, arm, "arm", OPERATE, "policy fences, recovers and moves by itself again")
 METHOD(DISARM, disarm, "disarm", OPERATE, "policy keeps its hands off until `arm`")
+METHOD(GUARD_ON, guard_on, "guard.on", OPERATE,
+       "each node that can arms its watchdog: see domus-guard(7)", MAY(BOOL, softdog))
+METHOD(GUARD_OFF, guard_off, "guard.off", OPERATE,
+       "no node freezes its guests any more, and expiry proves nothing")
+METHOD(GUARD_STATUS, guard_status, "guard.status", READ,
+       "{on, softdog, frozen, nodes: [{name, state, guard: {armed, settled, index, watchdog, "
+       "why_not, ttl_ms, wait_ms, wait}}]}")
 
 METHOD(CLUSTER_INIT, cluster_init, "cluster.init", OPERATE,
        "gives birth to a cluster on the node that is asked; answers when it is open",

@@ -138,6 +138,7 @@ void model_open(struct model *m, const struct apply_at *at, const struct apply_o
 	}
 	take_proofs(m, open);
 	fence_wait_for_others(m, booted, open->closed_us);
+	guard_wait_for_others(m, open->closed_us);
 	fence_give_back(m);
 	node_forget_leavers(m);
 }

@@ -5,6 +5,7 @@
 #include "apply_priv.h"
 #include "guest_states.h"
 #include "policy/device.h"
+#include "policy/guard.h"
 
 #define RETRY_MAX_US (30 * US_PER_S)
 
@@ -22,6 +23,8 @@ struct line apply_lost_text(const struct model *m, const struct node *n)
 
 	if (n->away_until_us > m->time_us)
 		return line_join((const char *const[]){ n->name, " said that it is back soon, and keeps its guest until then", NULL });
+	if (guard_proves(n) && !node_online(n))
+		return line_join((const char *const[]){ n->name, " is ", how, ": without another proof, its guard's expiry is awaited for ", guard_wait_text(n).text, NULL });
 	if (n->fence_agent[0] && !device_proves(n))
 		none[3] = " and its fence device proves nothing: power it off and say: domus node confirm-off ";
 	return line_join(device_proves(n) ? device : none);
@@ -246,7 +249,7 @@ static void fence_failed(struct model *m, struct node *n, const char *text, bool
 	 */
 	n->fence_wanted = false;
 	node_note(m, n, SAY("fencing failed: ", text));
-	if (m->level >= 5 && n->fence_attempts == 1 && !node_online(n))
+	if (m->level >= 5 && n->fence_attempts == 1 && !node_online(n) && !guard_proves(n))
 		tell_guests(m, n, text);
 }
 

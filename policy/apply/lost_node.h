@@ -42,4 +42,9 @@ void fence_wait_for_others(struct model *m, bool booted, int64_t closed_us);
 void fence_done(struct model *m, const struct operation *op, bool ok, bool killed, const char *text);
 void fence_dropped(struct model *m, const struct operation *op, const char *why);
 
+/* No term was open for @closed_us: a guarded node that is missing now gets as long to come (apply_guard.c). */
+void guard_wait_for_others(struct model *m, int64_t closed_us);
+/* For an imported model: the nodes of the old cluster may still give each other leases. */
+void guard_forget_all(struct model *m);
+
 #endif

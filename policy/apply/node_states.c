@@ -5,6 +5,7 @@
 #include "lost_node.h"
 #include "guest_states.h"
 #include "policy/lookup.h"
+#include "policy/guard.h"
 
 static const char *const node_event_names[NODE_EVENT_MAX] = {
 	[NODE_EV_HERE] = "here",
@@ -43,6 +44,12 @@ void node_happens(struct model *m, struct node *n, enum node_event ev, const cha
 		return;
 	n->state = next;
 	n->since_us = m->time_us;
+	if (node_online(n)) {
+		n->guard.absent = 0;
+		n->guard.grace_us = 0;
+	} else if (n->guard.index && !n->guard.absent) {
+		n->guard.absent = m->index;
+	}
 	node_note(m, n, SAY(node_state_text(next), ": ", why));
 }
 
@@ -104,8 +111,11 @@ static void begin_life(struct model *m, struct node *n, const struct id *incarna
 	if (another && !fence_proven(n))
 		fence_life_over(m, n, PROOF_RESTARTED, n->name,
 				"came back in a new life: the one before is over");
-	if (another)
+	if (another) {
 		n->shutdown = SHUTDOWN_NOT;
+		n->guard = (struct node_guard){ 0 };
+		n->terms = (struct guard_terms){ 0 };
+	}
 	/* A cluster's first entries have no level, and must apply as in version 4. */
 	if (m->level >= 4 && !id_equal(&n->incarnation, incarnation))
 		n->born = m->index;
@@ -119,7 +129,9 @@ static void come_back(struct model *m, struct node *n)
 
 	if (!node_online(n))
 		operations_renew(m, &life);
-	if (fence_proven(n))
+	if (guard_has_expired(n))
+		why = "it is back after its guard had expired, and ends the guests that it had frozen";
+	else if (fence_proven(n))
 		why = "ALARM: it was said to be off, and the same life of it is here: check its "
 		      "fence device, "
 		      "or who confirmed it";
@@ -198,6 +210,8 @@ void node_heard(struct model *m, struct node *n)
 
 	n->silent = false;
 	n->revision = m->index;
+	if (guard_has_expired(n))
+		node_is_here(m, n, &life.incarnation);
 	if (n->state != NODE_AWAY)
 		return;
 	operations_renew(m, &life);

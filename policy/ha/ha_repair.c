@@ -8,7 +8,8 @@
 static bool gone_for_long(struct ha_round *r, const struct node *n)
 {
 	return (n->state == NODE_LOST && ha_wait_until(r, n->away_until_us)) ||
-	       (n->state == NODE_AWAY && ha_wait_until(r, n->since_us + r->conf->agent_grace_us));
+	       (n->state == NODE_AWAY && ha_wait_until(r, n->since_us + r->conf->agent_grace_us) &&
+		ha_wait_until(r, n->away_until_us));
 }
 
 /*

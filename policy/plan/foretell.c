@@ -183,7 +183,7 @@ static bool is_moved(const struct foretold *f, const char *guest)
 	const struct foretold_step *s;
 
 	vec_each(s, &f->steps)
-		if (!s->anyway && s->kind != CMD_FENCE && !strcmp(s->subject, guest))
+		if (!s->anyway && s->kind != CMD_FENCE && s->kind != CMD_GUARD_EXPIRED && !strcmp(s->subject, guest))
 			return true;
 	return false;
 }

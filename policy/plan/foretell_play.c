@@ -7,6 +7,7 @@
 #include "policy/misses.h"
 #include "policy/rule.h"
 #include "policy/text.h"
+#include "policy/guard.h"
 
 #include <string.h>
 
@@ -292,8 +293,46 @@ static bool decide(struct play *p)
 	return any;
 }
 
+/* The leader's own clock decides this, not policy. INT64_MAX: nothing waits for it. */
+static int64_t expiry_us(const struct play *p, const struct node *n)
+{
+	int64_t at = n->since_us + guard_wait_us(n);
+
+	if (!guard_is_awaited(p->m, n))
+		return INT64_MAX;
+	return at > n->guard.grace_us ? at : n->guard.grace_us;
+}
+
+static void expire(struct play *p, const struct node *n)
+{
+	struct command c = { .kind = CMD_GUARD_EXPIRED, .node = n->id, .epoch = n->guard.absent };
+
+	STRCPY(c.reason, SAY("its guard expires within ", guard_wait_text(n).text));
+	end_step(p, n->name);
+	add_step(p, &c);
+	p->out->steps.v[p->out->steps.n - 1].begins_us = n->since_us > p->began_us ? n->since_us - p->began_us : 0;
+	end_step(p, n->name);
+	apply(p, &c);
+}
+
+/* The node whose guard expires next; NULL: none. */
+static const struct node *next_to_expire(const struct play *p)
+{
+	const struct node *n, *first = NULL;
+	struct map_iter it = { 0 };
+
+	while ((n = map_next(p->m->nodes, &it)))
+		if (expiry_us(p, n) < (first ? expiry_us(p, first) : INT64_MAX))
+			first = n;
+	return first;
+}
+
 static void decide_all(struct play *p)
 {
+	const struct node *n;
+
+	while ((n = next_to_expire(p)) && expiry_us(p, n) <= p->now_us)
+		expire(p, n);
 	for (int i = 0; i < ROUNDS_AT_ONCE && decide(p); i++)
 		p->rounds++;
 }
@@ -320,9 +359,12 @@ static void count_down(struct play *p, int64_t us)
 /* The next moment at which something happens; INT64_MAX: none. */
 static int64_t next_us(const struct play *p)
 {
+	const struct node *lost = next_to_expire(p);
 	int64_t next = p->again_us;
 	const struct due *d;
 
+	if (lost && expiry_us(p, lost) < next)
+		next = expiry_us(p, lost);
 	vec_each(d, &p->due)
 		if (d->at_us < next)
 			next = d->at_us;
@@ -335,7 +377,7 @@ static bool at_rest(const struct play *p)
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
-	if (p->due.n || map_count(p->m->operations))
+	if (p->due.n || map_count(p->m->operations) || next_to_expire(p))
 		return false;
 	while ((g = map_next(p->m->lookup->unsettled, &it)))
 		if (g->state == GUEST_MIGRATING || g->wants_move)

@@ -59,6 +59,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "plan policy": ("/srv/domus/rules", set()),
     "capacity": ("", {REFUSED}),
     "export": ("", set()),
+    "guard status": ("", set()),
     "import pacemaker": ("/srv/domus/cib.xml", set()),
     "events": ("", set()),
     "why": ("web1", set()),
@@ -77,6 +78,7 @@ CHANGES = {
     # test_machine.py tries these.
     *(f"guest {verb}" for verb in "fact disk nic media edit rename clone delete reboot reset".split()),
     *(f"backup {verb}" for verb in "create cancel schedule show verify restore delete".split()),    # see test_backup.py
+    "guard on", "guard off",    # see guardkit.py
     "guest save",    # see test_saved.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.

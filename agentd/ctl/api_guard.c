@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The guard in the API: its methods, its alarms, and what `check` says of it. */
+#include "api_priv.h"
+#include "check_priv.h"
+
+#include "policy/guard.h"
+
+#define WAIT_LONG_US (15 * US_PER_S)
+
+void api_guard_on(void *ctx, struct call *call)
+{
+	struct command c = api_command(ctx, call, CMD_GUARD_SET);
+
+	c.ok = true;
+	c.softdog = call->params.softdog;
+	api_order(ctx, call, &c);
+}
+
+void api_guard_off(void *ctx, struct call *call)
+{
+	struct command c = api_command(ctx, call, CMD_GUARD_SET);
+
+	api_order(ctx, call, &c);
+}
+
+static const char *why_unguarded(const struct model *m, const struct node *n)
+{
+	if (guard_why_rests(m))
+		return guard_why_rests(m);
+	if (!node_online(n))
+		return "it was not armed when it left";
+	return n->terms.lease_ms || !n->terms.text[0] ? "it is being armed" : n->terms.text;
+}
+
+void api_guard_json(const struct model *m, const struct node *n, struct jsonw *j)
+{
+	bool armed = guard_proves(n);
+
+	jsonw_key(j, "guard");
+	jsonw_object(j);
+	jsonw_kv_bool(j, "armed", armed);
+	jsonw_kv_u64(j, "index", n->guard.index);
+	jsonw_kv_bool(j, "settled", n->guard.kept && n->terms.text[0]);
+	jsonw_kv_u64(j, "ttl_ms", armed ? guard_ttl_ms(&n->terms) : 0);
+	jsonw_kv_str(j, "wait", armed ? guard_wait_text(n).text : NULL);
+	jsonw_kv_i64(j, "wait_ms", armed ? guard_wait_us(n) / US_PER_MS : 0);
+	jsonw_kv_str(j, "watchdog", armed ? n->terms.text : NULL);
+	jsonw_kv_str(j, "why_not", armed ? NULL : why_unguarded(m, n));
+	jsonw_object_end(j);
+}
+
+void api_guard_status(void *ctx, struct call *call)
+{
+	struct api *api = ctx;
+	const struct model *m = engine_model(api->engine);
+	struct jsonw *j = call_result(call);
+	struct map_iter it = { 0 };
+	struct engine_status s;
+	const struct node *n;
+
+	engine_status(api->engine, &s);
+	jsonw_object(j);
+	jsonw_kv_bool(j, "frozen", s.frozen);
+	jsonw_key(j, "nodes");
+	jsonw_array(j);
+	while ((n = map_next(m->nodes, &it))) {
+		jsonw_object(j);
+		api_guard_json(m, n, j);
+		jsonw_kv_str(j, "name", n->name);
+		jsonw_kv_str(j, "state", node_state_text(n->state));
+		jsonw_object_end(j);
+	}
+	jsonw_array_end(j);
+	jsonw_kv_bool(j, "on", m->guard.on);
+	jsonw_kv_bool(j, "softdog", m->guard.softdog);
+	jsonw_object_end(j);
+	call_answer(call);
+}
+
+/* A frozen node cannot write to the ledger, so only that node can say so. */
+const char *api_guest_state(struct api *api, const struct guest *g)
+{
+	bool runs = g->state == GUEST_RUNNING || g->state == GUEST_MIGRATING;
+	struct domain_info info;
+	struct engine_status s;
+
+	if (!runs || engine_domain(api->engine, g->name, &info) < 0)
+		return guest_state_text(g->state);
+	engine_status(api->engine, &s);
+	if (g->owner.node == s.node && (s.frozen || info.state == DOMAIN_FROZEN))
+		return "frozen";
+	return guest_state_text(g->state);
+}
+
+void api_guard_alarms(const struct model *m, const struct engine_status *s, struct jsonw *j)
+{
+	struct map_iter it = { 0 };
+	const struct node *n;
+
+	if (s->frozen)
+		jsonw_str(j,
+			  SAY(s->node_name, " is frozen: its guests stand still until the majority "
+					    "answers, and may run on other nodes by now"));
+	while ((n = map_next(m->nodes, &it)))
+		if (guard_is_awaited(m, n) && !n->terms.away_s)
+			jsonw_str(j, SAY(n->name, " is ", node_state_text(n->state),
+					 ": its guests start elsewhere after ",
+					 guard_wait_text(n).text));
+}
+
+void check_guard(const struct check_facts *f, findings *ret)
+{
+	static const struct advice unguarded = {
+		SEVERITY_WARNING, "when it is lost, its guests wait for a fence device or a person",
+		"mend that; the node then arms itself"
+	};
+	static const struct advice waits[] = {
+		{ SEVERITY_NOTE,
+		  "the guests of a lost node are down for that long, after corosync has noticed "
+		  "the loss",
+		  "a fence device makes it shorter" },
+		{ SEVERITY_WARNING,
+		  "the guests of a lost node are down for that long, after corosync has noticed "
+		  "the loss",
+		  "token: 600 and token_coefficient: 100 in corosync.conf; an arbiter instead of a "
+		  "qdevice; a faster disk for the state folder" },
+	};
+	const struct node *n, *slowest = NULL;
+	struct map_iter it = { 0 };
+
+	while (f->model->guard.on && (n = map_next(f->model->nodes, &it))) {
+		if (!guard_proves(n) && !n->arbiter)
+			finding_add(ret, &unguarded, SAY("node ", n->name), "it is not guarded: %s",
+				    why_unguarded(f->model, n));
+		else if (guard_proves(n) && !n->terms.leaves &&
+			 (!slowest || guard_wait_us(n) > guard_wait_us(slowest)))
+			slowest = n;
+	}
+	if (slowest)
+		finding_add(ret, &waits[guard_wait_us(slowest) > WAIT_LONG_US], "guard",
+			    "the wait for an expiry is up to %s", guard_wait_text(slowest).text);
+}

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The arithmetic of leases and waits. */
+#include "guard.h"
+
+#include "base/mono.h"
+#include "policy/apply/lost_node.h"
+#include "policy/apply/node_states.h"
+#include "policy/majority.h"
+
+#define MARGIN_MS 500 /* a watchdog's timer is coarse */
+
+uint32_t guard_ttl_ms(const struct guard_terms *t)
+{
+	return t->ring_ms + t->disk_ms + GUARD_SLACK_MS;
+}
+
+/* One node of two has no majority: each crash would freeze the other node's guests, and prove nothing. */
+const char *guard_why_rests(const struct model *m)
+{
+	if (!m->guard.on)
+		return "the guard is off";
+	if (m->disarmed.index)
+		return "the cluster is disarmed";
+	if (majority_without(m, NULL, 0).voters < 3)
+		return "the guard needs three voters: add a node, or an arbiter";
+	return NULL;
+}
+
+bool guard_majority_leaves(const struct model *m)
+{
+	struct majority votes = majority_without(m, NULL, 0);
+	struct map_iter it = { 0 };
+	const struct node *n;
+	uint32_t leave = 0;
+
+	while ((n = map_next(m->nodes, &it)))
+		leave += node_online(n) && !n->leaving && n->terms.leaves;
+	return leave && votes.left - leave < votes.needed;
+}
+
+uint32_t guard_lease_ms(const struct model *m, const struct guard_terms *t)
+{
+	return guard_ttl_ms(t) + 1000 * (guard_majority_leaves(m) ? GUARD_ALONE_S : t->away_s);
+}
+
+bool guard_proves(const struct node *n)
+{
+	return n->guard.bound_ms != 0;
+}
+
+/* The tenth is for clocks that drift apart. */
+int64_t guard_wait_us(const struct node *n)
+{
+	int64_t lease_us = n->guard.bound_ms * US_PER_MS;
+
+	return lease_us + lease_us / 10 + n->terms.watchdog_s * US_PER_S + MARGIN_MS * US_PER_MS;
+}
+
+static struct line seconds(int64_t ms)
+{
+	int64_t tenths = (ms + 50) / 100;
+
+	return line_join(
+		(const char *const[]){ NUM(tenths / 10), ".", NUM(tenths % 10), " s", NULL });
+}
+
+struct line guard_wait_text(const struct node *n)
+{
+	const struct guard_terms *t = &n->terms;
+	const struct {
+		const char *name;
+		int64_t ms;
+	} parts[] = {
+		{ "planned absence ", (int64_t)n->guard.bound_ms - guard_ttl_ms(t) },
+		{ "corosync's timings ", t->ring_ms },
+		{ "slow ledger disk ", t->disk_ms },
+		{ "watchdog ", t->watchdog_s * INT64_C(1000) },
+	};
+	int64_t rest_ms = guard_wait_us(n) / US_PER_MS;
+	struct line all;
+
+	STRCPY(all.text, SAY(seconds(rest_ms).text, " ("));
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++) {
+		if (parts[i].ms <= 0)
+			continue;
+		STRCPY(all.text, SAY(all.text, parts[i].name, seconds(parts[i].ms).text, ", "));
+		rest_ms -= parts[i].ms;
+	}
+	STRCPY(all.text, SAY(all.text, "margins ", seconds(rest_ms).text, ")"));
+	return all;
+}
+
+bool guard_is_awaited(const struct model *m, const struct node *n)
+{
+	return n->guard.absent && guard_proves(n) && !fence_proven(n) && !m->disarmed.index &&
+	       node_matters(m, n);
+}
+
+bool guard_has_expired(const struct node *n)
+{
+	return fence_proven(n) && n->proof.kind == PROOF_EXPIRED;
+}
+
+bool guard_left_frozen(const struct model *m, const struct guest *g)
+{
+	const struct node *n = model_node(m, g->frozen_on);
+
+	return n && guard_has_expired(n);
+}
