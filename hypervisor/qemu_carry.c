@@ -11,8 +11,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#define LOOK_US      (50 * US_PER_MS)
-#define LAST_LOOK_US (1 * US_PER_MS)
+#define LOOK_US         (50 * US_PER_MS)
+#define RELAY_LOOK_US   (10 * US_PER_MS)
+#define RELAY_LOOKS_MAX 1500
+#define LAST_LOOK_US    (1 * US_PER_MS)
 
 /* A TPM's state is in the stream. */
 static bool is_carried(const struct domain *d, uint32_t slot)
@@ -170,25 +172,44 @@ static void look(void *domain)
 		env_timer(&d->q->env, &d->send.mirrors, LOOK_US, look, d);
 }
 
+static void mirror(struct domain *d, struct qemu_relay *r)
+{
+	qmp_conn_call_fd(d->qmp, "getfd", "{\"fdname\":\"relay\"}", r->socket, qemu_way_must, d);
+	r->socket = -1;
+	qmp_conn_callf(d->qmp, "blockdev-add", qemu_way_must, d, "{s:s, s:o, s:s, s:{s:s, s:s}}",
+		       "driver", "nbd", "node-name", copy_of(r->slot), "discard", "unmap", "server",
+		       "type", "fd", "str", "relay");
+	qmp_conn_callf(d->qmp, "blockdev-mirror", qemu_way_must, d,
+		       "{s:o, s:o, s:o, s:s, s:I, s:b}", "job-id", copy_of(r->slot), "device",
+		       node_of(d, r->slot), "target", copy_of(r->slot), "sync", "full", "speed",
+		       (json_int_t)(d->send.max_bytes_per_s / qemu_carry_count(d)), "auto-dismiss",
+		       0);
+}
+
+static void await_relays(void *domain)
+{
+	struct domain *d = domain;
+	struct err why = { .text = "its disks cannot be copied: the target does not answer" };
+	int ready = qemu_relays_ready(d, &why);
+
+	if (!d->qmp || (ready == 0 && ++d->send.relay_looks < RELAY_LOOKS_MAX)) {
+		env_timer(&d->q->env, &d->send.mirrors, RELAY_LOOK_US, await_relays, d);
+	} else if (ready <= 0) {
+		qemu_send_stop(d, why.text);
+	} else {
+		for (size_t i = 0; i < d->send.relays.n; i++)
+			mirror(d, d->send.relays.v[i]);
+		look(d);
+	}
+}
+
 void qemu_carry_begin(struct domain *d)
 {
 	env_cancel(&d->q->env, &d->copies.timer);
-	for (uint32_t slot = 0; slot < SPEC_DRIVES_MAX; slot++) {
-		if (!is_carried(d, slot))
-			continue;
-		qmp_conn_callf(d->qmp, "blockdev-add", qemu_way_must, d,
-			       "{s:s, s:o, s:o, s:s, s:s*, s:{s:s, s:s, s:o, s:b}}", "driver",
-			       "nbd", "node-name", copy_of(slot), "export", copy_of(slot),
-			       "discard", "unmap", "tls-creds", credentials(d), "server", "type",
-			       "inet", "host", d->send.host, "port",
-			       json_sprintf("%u", d->send.disks_port), "keep-alive", 1);
-		qmp_conn_callf(d->qmp, "blockdev-mirror", qemu_way_must, d,
-			       "{s:o, s:o, s:o, s:s, s:I, s:b}", "job-id", copy_of(slot), "device",
-			       node_of(d, slot), "target", copy_of(slot), "sync", "full", "speed",
-			       (json_int_t)(d->send.max_bytes_per_s / qemu_carry_count(d)),
-			       "auto-dismiss", 0);
-	}
-	look(d);
+	for (uint32_t slot = 0; slot < SPEC_DRIVES_MAX; slot++)
+		if (is_carried(d, slot))
+			qemu_relay_start(d, slot);
+	env_timer(&d->q->env, &d->send.mirrors, RELAY_LOOK_US, await_relays, d);
 }
 
 /* This cancel lets a mirror that is ready copy its rest. An agent that has adopted the migration knows no mirrors. */

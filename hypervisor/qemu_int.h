@@ -54,6 +54,17 @@ struct qemu_waiter {
 	void *ctx;
 };
 
+/* TLS 1.3 changes its keys in mid-stream, which crashes a QEMU whose two threads share the session. */
+#define QEMU_TLS_PRIORITY "NORMAL:-VERS-ALL:+VERS-TLS1.2:-CIPHER-ALL:+AES-128-GCM:+CHACHA20-POLY1305"
+
+/* Passes one disk on to a migration's target. */
+struct qemu_relay {
+	uint32_t slot;
+	int socket;		/* -1: QEMU has it */
+	struct child *child;
+	struct err end;		/* set once @child is NULL */
+};
+
 /* Of the migration under way, on the source. */
 struct qemu_send {
 	char address[QEMU_ADDRESS_MAX];
@@ -61,6 +72,8 @@ struct qemu_send {
 	char host[QEMU_ADDRESS_MAX]; /* that of @address */
 	uint16_t port, disks_port;
 	stream_held held;
+	VEC(struct qemu_relay *) relays;	/* owned */
+	unsigned int relay_looks;
 	bool ordered;		/* QEMU was told to migrate */
 	bool finishing;		/* the mirrors were told to end */
 	unsigned int braked;	/* rungs of the ladder with the brake pulled */
@@ -365,5 +378,9 @@ void qemu_send_resumed(struct domain *d); /* adopted while sending */
 void qemu_send_memory(struct domain *d);
 void qemu_send_disks_progress(struct domain *d, uint64_t done, uint64_t all);
 void qemu_send_forget(struct domain *d);
+/* qemu_relay.c. ready: 1 when all have reached the target, 0 before, -EIO when one has ended. */
+void qemu_relay_start(struct domain *d, uint32_t slot);
+int qemu_relays_ready(const struct domain *d, struct err *ret_err);
+void qemu_relays_end(struct domain *d);
 
 #endif

@@ -35,6 +35,7 @@ void qemu_send_forget(struct domain *d)
 	env_cancel(env, &d->send.cancel);
 	env_cancel(env, &d->send.mirrors);
 	stream_let_go(&d->send.held);
+	qemu_relays_end(d);
 	qemu_flush_end(d);
 	stream_out_close(TAKE_PTR(d->send.stream));
 }
@@ -152,6 +153,7 @@ static void give_up(struct domain *d, const char *why, qmp_done_fn *answered, vo
 	if (!d->send.why[0])
 		snprintf(d->send.why, sizeof(d->send.why), "%s", why);
 	qmp_conn_call(d->qmp, "migrate_cancel", NULL, answered, ctx);
+	qemu_relays_end(d);
 	if (!d->send.ordered) {
 		stream_cut(&d->send.held, d->info.pid, d->pidfd);
 		end_unsent(d, why);

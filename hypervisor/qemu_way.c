@@ -4,9 +4,6 @@
 
 #include <jansson.h>
 
-/* TLS 1.3 changes its keys in mid-stream, which crashes a QEMU whose two threads share the session. */
-#define PRIORITY "NORMAL:-VERS-ALL:+VERS-TLS1.2:-CIPHER-ALL:+AES-128-GCM:+CHACHA20-POLY1305"
-
 void qemu_way_must(void *domain, const struct err *err, const struct json_t *data)
 {
 	struct domain *d = domain;
@@ -35,7 +32,7 @@ static const char *give_key(struct domain *d, bool source)
 		qmp_conn_callf(d->qmp, "object-add", qemu_way_must, d, "{s:s, s:s, s:s, s:o, s:s}",
 			       "qom-type", "tls-creds-psk", "id", QEMU_TLS, "endpoint",
 			       source ? "client" : "server", "dir", qemu_home_name(d, "."),
-			       "priority", PRIORITY);
+			       "priority", QEMU_TLS_PRIORITY);
 	return QEMU_TLS;
 }
 
