@@ -93,6 +93,8 @@ struct driver sim_driver_new(struct sim_world *w, const char *node, const struct
  * and refuses everything; peers of its migrations see silence, not a reset.
  */
 void sim_node_crash(struct sim_world *w, const char *node);
+/* As domus-guardd: the node's guests are stopped, and its processes, later ones too, can only be killed until the thaw. */
+void sim_node_freeze(struct sim_world *w, const char *node, bool frozen);
 /*
  * Returns 0 or -ENOENT when @node has no such guest, -EINVAL when it does not run (SIM_DIES is
  * always possible).

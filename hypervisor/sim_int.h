@@ -17,6 +17,7 @@ struct sim_world {
 	void *hooks_ctx;
 	struct map *processes; /* "NODE/UUID" -> struct sim_process, owned */
 	struct map *drivers;   /* node -> struct sim_driver, not owned: agents that live */
+	struct map *frozen;    /* a set of nodes */
 	uint64_t serial;       /* of the last process made: our pids */
 	uint64_t changes;      /* see sim_world_changes */
 };
@@ -33,6 +34,7 @@ struct sim_stream {
 	enum sim_phase phase;
 	unsigned int steps_left; /* of the transfer */
 	bool paused_before;      /* by a person: then a failure leaves it paused */
+	bool frozen;             /* likewise by the guard */
 	struct env_timer *timer;
 };
 

@@ -52,14 +52,14 @@ static void break_target(struct sim_process *source, const char *why)
 /* Gives up: the source is again what it was, the target has only its end left. */
 void sim_stream_cancel(struct sim_process *source, const char *why)
 {
-	bool paused;
+	enum domain_state state;
 
 	if (!source->stream)
 		return;
-	paused = source->stream->paused_before;
+	state = source->stream->paused_before ? DOMAIN_PAUSED : source->stream->frozen ? DOMAIN_FROZEN : DOMAIN_RUNNING;
 	break_target(source, why);
 	sim_stream_free(source);
-	sim_set_state(source, paused ? DOMAIN_PAUSED : DOMAIN_RUNNING, why);
+	sim_set_state(source, state, why);
 	sim_tell(source, DOMAIN_EV_FAILED, why);
 }
 
@@ -182,6 +182,8 @@ static const char *confirm(struct sim_process *source)
 /* A cut link, or a node that lost power, is silence: only a cancel or the deadline ends it. */
 static bool stream_is_silent(const struct sim_process *source)
 {
+	if (map_get(source->world->frozen, source->node) || map_get(source->world->frozen, source->stream->target_node))
+		return true;
 	return !link_up(source) || (source->stream->target_serial != 0 && !target_of(source));
 }
 

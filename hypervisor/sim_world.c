@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#define FROZEN_LOOK_US (10 * US_PER_MS)
+
 static const char *const sim_point_names[SIM_POINT_MAX] = {
 	[SIM_CREATE] = "create",     [SIM_PREPARE_IN] = "prepare-in",
 	[SIM_CONT] = "cont",         [SIM_PAUSE] = "pause",
@@ -59,6 +61,7 @@ struct sim_world *sim_world_new(const struct env *env, const struct sim_conf *co
 	w->hooks_ctx = hooks_ctx;
 	w->processes = map_new(process_free);
 	w->drivers = map_new(NULL);
+	w->frozen = map_new(NULL);
 	return w;
 }
 
@@ -68,6 +71,7 @@ void sim_world_free(struct sim_world *w)
 		return;
 	map_free(w->processes);
 	map_free(w->drivers);
+	map_free(w->frozen);
 	free(w);
 }
 
@@ -223,8 +227,13 @@ static void step_fires(void *ctx)
 {
 	struct sim_process *p = ctx;
 	const struct step_row *row = &step_rows[p->step];
-	const char *obstacle = step_obstacle(p, row);
+	const char *obstacle;
 
+	if (map_get(p->world->frozen, p->node)) {
+		env_timer(&p->world->env, &p->step_timer, FROZEN_LOOK_US, step_fires, p);
+		return;
+	}
+	obstacle = step_obstacle(p, row);
 	if (!obstacle) {
 		row->effect(p);
 		sim_step_done(p, 0, "");
@@ -286,6 +295,31 @@ void sim_node_crash(struct sim_world *w, const char *node)
 	while ((p = map_next(w->processes, &it)))
 		if (strcmp(p->node, node) == 0)
 			map_remove(w->processes, p->key);
+}
+
+static void freeze(struct sim_process *p)
+{
+	if (p->info.state == DOMAIN_RUNNING)
+		sim_set_state(p, DOMAIN_FROZEN, "frozen");
+	if (p->stream)
+		p->stream->frozen = true;
+	p->vcpus = false;
+}
+
+void sim_node_freeze(struct sim_world *w, const char *node, bool frozen)
+{
+	struct map_iter it = { 0 };
+	struct sim_process *p;
+
+	w->changes++;
+	if (!frozen) {
+		map_remove(w->frozen, node);
+		return;
+	}
+	map_put(w->frozen, node, w);
+	while ((p = map_next(w->processes, &it)))
+		if (strcmp(p->node, node) == 0)
+			freeze(p);
 }
 
 static void deed_poweroff(struct sim_process *p)

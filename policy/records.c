@@ -119,7 +119,6 @@ const struct record_type backups_record = RECORD(backups, backups_rows);
 static const struct field definition_rows[] = {
 	ROW(181, U32, guest, balloon_mib, .since = 6),
 	TEXT(182, guest, cpu, .since = 6),
-	ROW(240, U32, guest, frozen_on, .since = 7),
 	ROW(102, BOOL, guest, guest_agent, .since = 4),
 	ROW(4, U32, guest, memory_mib, ALWAYS),
 	TEXT(1, guest, name, ALWAYS),
@@ -167,6 +166,7 @@ static const struct field guest_rows[] = {
 	ENUM(12, guest, desired, DESIRED_MAX, desired_text, ALWAYS),
 	LIST(150, guest, facts, FACTS_MAX, fact_record, .show = show_facts),
 	LIST(151, guest, failures, FAILURES_MAX, failure_record, ALWAYS),
+	ROW(240, U32, guest, frozen_on, .since = 7),
 	ROW(102, BOOL, guest, guest_agent, .since = 4),
 	ROW(160, U32, guest, home, .since = 5),
 	TEXT(220, guest, install.answers, .since = 6),

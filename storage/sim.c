@@ -54,6 +54,7 @@ struct job {
 	uint64_t lock;     /* the holding's generation, once it has it */
 	struct sim_tool *tool, *writer;
 	int fault;
+	struct mono began;
 	char volume[STORAGE_NAME_MAX];
 	struct storage_work work;
 	struct ticket ticket;
@@ -121,9 +122,15 @@ void storage_world_node_gone(struct storage_world *w, uint32_t node, const struc
 	struct disk *d;
 
 	w->changes++;
-	sim_tools_power_lost(&w->tools, env);
+	if (env)
+		sim_tools_power_lost(&w->tools, env);
 	while ((d = map_next(w->disks, &it)))
 		drop_user(d, node);
+}
+
+void storage_world_freeze(struct storage_world *w, const struct env *env, bool frozen)
+{
+	sim_tools_freeze(&w->tools, env, frozen);
 }
 
 uint64_t storage_world_changes(const struct storage_world *w)
@@ -516,6 +523,8 @@ static void finish(struct job *j)
 	char path[KEY_MAX + 4];
 
 	w->changes++;
+	if (j->op != STORAGE_UNMAP && sim_tools_killed(&w->tools, &s->env, j->began))
+		j->fault = -EIO;
 	if (j->fault < 0)
 		err_set(&err, j->fault, "volume %s: the simulated disk failed", j->volume);
 	else if (effects[j->op])
@@ -652,6 +661,7 @@ static struct job *start(struct sim *s, enum storage_op op, const char *volume,
 
 	j->sim = s;
 	j->op = op;
+	j->began = env_now(&s->env);
 	j->arg = arg;
 	STRCPY(j->volume, volume);
 	if (t)

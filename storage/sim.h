@@ -29,8 +29,12 @@ void storage_world_faults(struct storage_world *w, storage_fault_fn *fn, void *c
 /* Volumes may have this many bytes together (-ENOSPC beyond). At first: no limit. */
 void storage_world_capacity(struct storage_world *w, uint64_t bytes);
 
-/* The node has lost power: it maps nothing any more, and no tool that an agent with this @env began goes on. */
+/* The node has lost power: it maps nothing any more, and no tool that an agent with this @env began goes on.
+ * @env NULL: its guard has expired, and what it has mapped does no harm. */
 void storage_world_node_gone(struct storage_world *w, uint32_t node, const struct env *env);
+
+/* The guard of the node with this @env kills its tools, also those that begin before the thaw. */
+void storage_world_freeze(struct storage_world *w, const struct env *env, bool frozen);
 
 /* How often a second private user of a volume, or an epoch older than one that was mapped already,
  * was asked for. */

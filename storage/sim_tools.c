@@ -15,8 +15,35 @@ struct sim_tool {
 	char path[STORAGE_PATH_MAX];
 	char volume[STORAGE_NAME_MAX]; /* that it writes into; "": the pool's metadata */
 	bool locked;
+	struct mono began;
 	struct env_timer *end;
 };
+
+struct sim_freeze {
+	const void *node;
+	struct mono until;
+};
+
+void sim_tools_freeze(struct sim_tools *t, const struct env *env, bool frozen)
+{
+	struct sim_freeze *f;
+
+	vec_each(f, &t->freezes)
+		if (f->node == env->ctx && f->until.us == INT64_MAX)
+			f->until = env_now(env);
+	if (frozen)
+		vec_push(&t->freezes, (struct sim_freeze){ env->ctx, { INT64_MAX } });
+}
+
+bool sim_tools_killed(const struct sim_tools *t, const struct env *env, struct mono began)
+{
+	const struct sim_freeze *f;
+
+	vec_each(f, &t->freezes)
+		if (f->node == env->ctx && began.us < f->until.us)
+			return true;
+	return false;
+}
 
 static bool is_of(const struct sim_tool *tool, const struct env *env, const char *path, const char *volume)
 {
@@ -25,6 +52,8 @@ static bool is_of(const struct sim_tool *tool, const struct env *env, const char
 
 static bool clash(const struct sim_tool *a, const struct sim_tool *b)
 {
+	if (sim_tools_killed(a->all, &a->env, a->began) || sim_tools_killed(b->all, &b->env, b->began))
+		return false;
 	return a->env.ctx != b->env.ctx && is_of(a, &a->env, b->path, b->volume) && (a->volume[0] || (a->locked && b->locked));
 }
 
@@ -32,6 +61,7 @@ static struct sim_tool *add(const struct sim_tool *what)
 {
 	struct sim_tool *tool = mem_dup(what, sizeof(*what)), *const *other;
 
+	tool->began = env_now(&tool->env);
 	vec_each(other, &tool->all->all)
 		tool->all->clashes += clash(tool, *other);
 	vec_push(&tool->all->all, tool);
@@ -98,4 +128,5 @@ void sim_tools_free(struct sim_tools *t)
 	while (t->all.n)
 		sim_tool_end(t->all.v[t->all.n - 1]);
 	vec_free(&t->all);
+	vec_free(&t->freezes);
 }

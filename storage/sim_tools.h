@@ -8,6 +8,7 @@
 /* Those at work now, on whatever node, and how often two nodes' were at one pool, or at one volume. */
 struct sim_tools {
 	VEC(struct sim_tool *) all;
+	VEC(struct sim_freeze) freezes;
 	unsigned clashes;
 };
 void sim_tools_free(struct sim_tools *t);
@@ -22,6 +23,9 @@ void sim_tool_orphan(struct sim_tool *tool);
 
 /* Whether one of that node is at the pool: the next one waits for it there, as lvm's do for each other. */
 bool sim_tools_at(const struct sim_tools *t, const struct env *env, const char *path);
+/* The node's guard kills its tools, and those that begin before the thaw. killed: one that began at @began is among them. */
+void sim_tools_freeze(struct sim_tools *t, const struct env *env, bool frozen);
+bool sim_tools_killed(const struct sim_tools *t, const struct env *env, struct mono began);
 void sim_tools_power_lost(struct sim_tools *t, const struct env *env);
 
 #endif

@@ -151,6 +151,7 @@ static bool read_options(int argc, char **argv, struct options *o)
 	o->script.shape.tight = script_tight(o->script.seed);
 	o->script.shape.ruled = script_ruled(o->script.seed);
 	o->script.shape.shares = script_shares(o->script.seed);
+	o->script.shape.guarded = script_guarded(o->script.seed);
 	return o->seeded + !!o->a_case + !!o->file == 1 && optind == argc && !(o->ledgers && (o->shrink || o->a_case));
 }
 
@@ -216,6 +217,7 @@ static bool run_many(const struct options *o)
 		one.script.shape.tight = script_tight(one.script.seed);
 		one.script.shape.ruled = script_ruled(one.script.seed);
 		one.script.shape.shares = script_shares(one.script.seed);
+		one.script.shape.guarded = script_guarded(one.script.seed);
 		printf("--seed %llu --nodes %u\n", (unsigned long long)one.script.seed, one.script.shape.nodes);
 		fflush(stdout);
 		kept = run(&one);

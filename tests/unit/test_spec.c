@@ -269,7 +269,7 @@ static void test_steps(void **state)
 	} runs[] = {
 		{ STEP_CONT, DOMAIN_CREATED },       { STEP_CONT, DOMAIN_PAUSED },
 		{ STEP_CONT, DOMAIN_IO_ERROR },      { STEP_ACTIVATE, DOMAIN_LOADED },
-		{ STEP_RESUME_SOURCE, DOMAIN_SENT },
+		{ STEP_RESUME_SOURCE, DOMAIN_SENT }, { STEP_CONT, DOMAIN_FROZEN },
 	};
 	size_t allowed = 0;
 

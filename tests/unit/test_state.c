@@ -127,6 +127,7 @@ static void fill_node(struct model *m)
 	n->device.trust = FENCE_UNFIT;
 	STRCPY(n->device.why, "it cuts storage only");
 	STRCPY(n->successor, "n4");
+	STRCPY(n->terms.text, "iTCO_wdt");
 	EMPTY(n->fence_params);
 	EMPTY(n->facts);
 	EMPTY(n->offers);

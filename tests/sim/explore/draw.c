@@ -242,6 +242,35 @@ static void draw_rules(uint64_t random, troubles *out)
 		t->args[i] = pick(&random, RULING_MAX);
 }
 
+/* As often below the watchdog's time as up to ten TTL. */
+static void draw_pause(uint64_t *random, const struct shape *s, int64_t *args)
+{
+	args[0] = some(random, s->nodes);
+	args[1] = some(random, pick(random, 2) ? 4000 : 22000);
+}
+
+static void draw_switch(uint64_t *random, const struct shape *s, int64_t *args)
+{
+	(void)s;
+	args[0] = pick(random, 3) > 0;
+}
+
+/* Returns the time that is to pass after it: often enough for a guard to expire. */
+static int64_t draw_for_guard(uint64_t *random, const struct shape *shape, int64_t at_us, troubles *out)
+{
+	static const struct draw_row kinds[] = {
+		{ TROUBLE_GUARD, 1, draw_switch },    { TROUBLE_GUARDD_PAUSE, 1, draw_pause }, { TROUBLE_WRITE_HANGS, 1, draw_pause },
+		{ TROUBLE_AGENT_STOP, 1, draw_node }, { TROUBLE_AGENT_START, 1, draw_node },   { TROUBLE_BOOT, 1, draw_node },
+		{ TROUBLE_SPLIT, 1, draw_split },     { TROUBLE_HEAL, 1, draw_none },	       { TROUBLE_BOOT, 1, draw_node },
+	};
+	const struct draw_row *row = &kinds[pick(random, ARRAY_SIZE(kinds))];
+	struct trouble t = { .at_us = at_us, .kind = row->kind };
+
+	row->draw(random, shape, t.args);
+	vec_push(out, t);
+	return row->kind == TROUBLE_SPLIT || !pick(random, 4) ? pick(random, 12000) * US_PER_MS : 0;
+}
+
 void trouble_draw(uint64_t *random, const struct shape *shape, troubles *out)
 {
 	bool storm = !pick(random, STORM);
@@ -249,6 +278,10 @@ void trouble_draw(uint64_t *random, const struct shape *shape, troubles *out)
 
 	if (shape->ruled)
 		draw_rules(*random, out);
+	if (shape->guarded)
+		vec_push(out, (struct trouble){ .kind = TROUBLE_GUARD, .args = { 1 } });
+	if (shape->guarded && pick(random, 3))
+		vec_push(out, (struct trouble){ .kind = TROUBLE_NO_DEVICES });
 	for (int i = 0; i < RUN; i++) {
 		const struct draw_row *row = storm && i ? pick_stormy(random) : pick_row(random);
 		struct trouble t = { .at_us = at_us, .kind = row->kind };
@@ -256,6 +289,8 @@ void trouble_draw(uint64_t *random, const struct shape *shape, troubles *out)
 		row->draw(random, shape, t.args);
 		vec_push(out, t);
 		at_us += storm ? (int64_t)pick(random, STORM_GAP_MS) * US_PER_MS : gap_us(random, row->kind);
+		if (shape->guarded && pick(random, 2))
+			at_us += draw_for_guard(random, shape, at_us, out);
 	}
 	vec_push(out, (struct trouble){ .at_us = at_us, .kind = TROUBLE_SETTLE });
 }

@@ -35,6 +35,11 @@ bool script_shares(uint64_t seed)
 	return seed % 4 == 1;
 }
 
+bool script_guarded(uint64_t seed)
+{
+	return seed % 11 > 6;
+}
+
 void script_free(struct script *s)
 {
 	vec_free(&s->troubles);

@@ -35,6 +35,7 @@ bool script_tight(uint64_t seed);
 bool script_ruled(uint64_t seed);
 /* With a volume that guests share: likewise. */
 bool script_shares(uint64_t seed);
+bool script_guarded(uint64_t seed);
 
 void script_free(struct script *s);
 void script_print(const struct script *s, struct buf *out);

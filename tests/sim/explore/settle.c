@@ -51,6 +51,8 @@ static void make_good(const struct quiet *q)
 		world_set_rate(q->w, n, 0);
 		world_set_fence_device(q->w, n, WORLD_FENCE_APART);
 		world_resume(q->w, n);
+		world_guardd_pause(q->w, n, 0);
+		world_write_hangs(q->w, n, 0);
 		world_shut_gate(q->w, n, false);
 	}
 }
@@ -313,7 +315,7 @@ static bool settled(struct world *w, void *ctx)
 
 	boot_all(q);
 	for (uint32_t n = 1; n <= q->shape->nodes; n++)
-		if (!world_engine(w, n) || !is_current(w, n) || world_looks(w, n) || !model_settled(q, engine_model(world_engine(w, n))))
+		if (!world_engine(w, n) || !is_current(w, n) || world_looks(w, n) || !world_guard_rests(w, n) || !model_settled(q, engine_model(world_engine(w, n))))
 			return false;
 	return true;
 }

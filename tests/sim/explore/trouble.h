@@ -61,6 +61,13 @@ enum trouble_kind {
 	TROUBLE_TAKES_EARLY,	/* node, 1 or 0 */
 	TROUBLE_TWO_NODE,	/* 1 or 0 */
 	TROUBLE_DEVICE_BLIND,	/* node, another node that cannot reach the first one's switch */
+	/* The guard. */
+	TROUBLE_GUARD,	/* 1: on, 0: off */
+	TROUBLE_GUARDD_PAUSE,	/* node, milliseconds */
+	TROUBLE_WRITE_HANGS,	/* likewise */
+	TROUBLE_NO_WATCHDOG,
+	TROUBLE_NO_DEVICES,	/* the fence devices of all nodes are unset */
+	TROUBLE_AGENT_STOP,	/* in order */
 	/* A guest by itself. */
 	TROUBLE_DIES,
 	TROUBLE_POWERS_OFF,
@@ -136,6 +143,7 @@ struct shape {
 	uint8_t version;		/* that the agents speak at most, until they are updated; 0: the newest */
 	uint64_t log_entries;		/* after which logs are cut; 0: the usual, which is never here */
 	bool ruled;			/* each run of troubles has a policy of its own; every other guest can say that it is ready */
+	bool guarded;			/* each run of troubles switches the guard on, and has troubles for it */
 	bool shares;			/* all guests have v0 too, which was made for that */
 };
 

@@ -353,6 +353,40 @@ static void do_blind(const struct scene *s)
 	world_blind_fence_device(s->w, arg(s, 0), arg(s, 1));
 }
 
+/* ---- the guard ---- */
+
+static void do_guard(const struct scene *s)
+{
+	order(s, &(struct command){ .kind = CMD_GUARD_SET, .ok = arg(s, 0) });
+}
+
+static void do_guardd_pause(const struct scene *s)
+{
+	world_guardd_pause(s->w, arg(s, 0), s->t->args[1] * US_PER_MS);
+}
+
+static void do_write_hangs(const struct scene *s)
+{
+	world_write_hangs(s->w, arg(s, 0), s->t->args[1] * US_PER_MS);
+}
+
+static void do_no_watchdog(const struct scene *s)
+{
+	world_no_watchdog(s->w, arg(s, 0));
+}
+
+static void do_no_devices(const struct scene *s)
+{
+	for (uint32_t n = 1; n <= s->shape->nodes; n++)
+		order(s, &(struct command){ .kind = CMD_NODE_FENCE_SET, .node = n });
+}
+
+static void do_agent_stop(const struct scene *s)
+{
+	if (world_engine(s->w, arg(s, 0)) && !world_suspended(s->w, arg(s, 0)))
+		world_agent_stop(s->w, arg(s, 0));
+}
+
 /* ---- guests by themselves ---- */
 
 static void do_deed(const struct scene *s)
@@ -538,6 +572,12 @@ static void (*const deeds[TROUBLE_KIND_MAX])(const struct scene *) = {
 	[TROUBLE_READ] = do_read,	     [TROUBLE_RULES] = do_rules,	  [TROUBLE_BORROW] = do_borrow,
 	[TROUBLE_TARGET_DIES] = do_target_dies, [TROUBLE_MISTAKE_OFF] = do_confirm,
 	[TROUBLE_DEVICE_BLIND] = do_blind,
+	[TROUBLE_GUARD] = do_guard,
+	[TROUBLE_GUARDD_PAUSE] = do_guardd_pause,
+	[TROUBLE_WRITE_HANGS] = do_write_hangs,
+	[TROUBLE_NO_WATCHDOG] = do_no_watchdog,
+	[TROUBLE_NO_DEVICES] = do_no_devices,
+	[TROUBLE_AGENT_STOP] = do_agent_stop,
 };
 
 /* ---- what is expected ---- */

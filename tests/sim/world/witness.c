@@ -153,6 +153,8 @@ static bool proves(const struct deed *d, uint32_t node, const struct id *life)
 {
 	if (d->has_op && d->op.kind == OP_FENCE)
 		return d->c.ok && d->op.victim == node && id_equal(&d->op.victim_incarnation, life);
+	if (d->c.kind == CMD_GUARD_EXPIRED)
+		return d->c.node == node;
 	return d->c.kind == CMD_NODE_CONFIRM_OFF && d->c.node == node && id_equal(&d->c.incarnation, life);
 }
 
@@ -221,7 +223,9 @@ static void check_proofs(struct world *w, const struct deed *d)
 				       id_equal(&n->proof.incarnation, &really->incarnation)
 			     : proves(d, i, &really->incarnation);
 
-		if (now && really->powered && !world_lied_about(w, i))
+		if (now && d->c.kind == CMD_GUARD_EXPIRED)
+			world_guard_expired(&w->nodes[i]);
+		else if (now && really->powered && !world_lied_about(w, i))
 			world_break(w, "n%u is proven off at %" PRIu64 " (%s), and is not", i, index, command_kind_text(d->c.kind));
 	}
 }

@@ -154,7 +154,7 @@ void world_agent_start(struct world *w, uint32_t node)
 				    .log_entries = w->log_entries, .ledger_version = n->version,
 				    .part_bytes = w->log_entries ? PART_BYTES : 0 };
 	struct engine_parts parts = { .env = n->env, .order = world_order_of(n), .store = world_disk_of(n),
-				      .fence = world_fence_of(n), .log = node_log, .log_ctx = n };
+				      .fence = world_fence_of(n), .guard = world_guard_of(n), .log = node_log, .log_ctx = n };
 
 	n->life++;
 	n->flipped = false;
@@ -213,6 +213,7 @@ void world_crash(struct world *w, uint32_t node)
 	if (n->agent_up)
 		world_agent_kill(w, node);
 	world_clock_power_lost(n);
+	world_guard_power_lost(n);
 	world_disk_power_lost(n);
 	world_order_power_lost(n);
 	sim_node_crash(w->guests, n->name);
@@ -257,6 +258,7 @@ void world_free(struct world *w)
 	for (uint32_t i = 1; i <= w->n_nodes; i++) {
 		if (w->nodes[i].agent_up)
 			world_agent_kill(w, i);
+		world_guard_power_lost(&w->nodes[i]);
 		world_disk_free(&w->nodes[i]);
 	}
 	world_order_free(w);

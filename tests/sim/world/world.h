@@ -103,6 +103,15 @@ void world_shut_gate(struct world *w, uint32_t node, bool shut);
 bool world_gate_is_shut(const struct world *w, uint32_t node);
 void world_set_rate(struct world *w, uint32_t node, int ppm);	/* its monotonic clock runs so many millionths faster */
 
+/* Each node has a domus-guardd and a watchdog, which rest until the guard is switched on. */
+void world_guardd_pause(struct world *w, uint32_t node, int64_t us);
+/* A write of the node is under way for so long: QEMU does not answer `stop` before. */
+void world_write_hangs(struct world *w, uint32_t node, int64_t us);
+void world_no_watchdog(struct world *w, uint32_t node);	/* from its next boot on, if it is armed */
+/* As SIGTERM: the agent asks for its leases, and ends. Lets up to three seconds pass. */
+void world_agent_stop(struct world *w, uint32_t node);
+bool world_guard_rests(const struct world *w, uint32_t node);	/* no freeze or pause is under way */
+
 void world_set_faults(struct world *w, const struct world_faults *faults);
 
 /*

@@ -141,6 +141,8 @@ static const char *gate_is_shut(const struct world_node *n)
 		return "it has not caught up";
 	if (l->repair.needed)
 		return "its state is known not to be the others'";
+	if (!world_guard_is_fresh(n))
+		return "its guard is not fresh";
 	return NULL;
 }
 

@@ -413,8 +413,15 @@ static const char *order_unsafe(void *order)
 	return NULL;
 }
 
+/* A ring forms anew in WORLD_TOKEN_US here, where corosync takes token and consensus. */
+static void order_settings(void *order, struct corosync_settings *ret)
+{
+	(void)order;
+	ret->token_ms = ret->consensus_ms = WORLD_TOKEN_US / US_PER_MS / 2;
+}
+
 static const struct order_ops order_ops = { .send = order_send, .node = order_node, .node_name = order_node_name,
-					    .hosts = order_hosts, .unsafe = order_unsafe };
+					    .hosts = order_hosts, .unsafe = order_unsafe, .settings = order_settings };
 
 struct order world_order_of(struct world_node *n)
 {

@@ -74,6 +74,18 @@ struct group {
 	size_t n;
 };
 
+/* A node's domus-guardd and its watchdog, in this boot. Times are the world's. */
+struct world_guard {
+	struct guard_state state;
+	struct guard_order order;	/* the last one */
+	bool unread;
+	uint64_t expired;		/* ledger index of its last expiry */
+	unsigned life;			/* of the agent that gave it */
+	int64_t silent_us;		/* that guardd has run since */
+	int64_t paused_until_us, writes_until_us;
+	struct env_timer *round, *bite;
+};
+
 struct news;
 
 struct world_node {
@@ -92,6 +104,8 @@ struct world_node {
 	struct world_disk disk;
 	struct engine *engine;
 	struct world_clock clock;
+	struct world_guard guard;
+	bool no_watchdog;
 	struct env env;			/* with its clock */
 	enum world_fence_device fence_device;
 	enum world_fence_fate fence_fate;	/* of the next so many calls about it */
@@ -208,6 +222,12 @@ uint32_t world_draw(struct world *w, uint32_t n);	/* 0 .. @n - 1 */
 bool world_strikes(struct world *w, unsigned percent);
 extern const struct sim_hooks world_hypervisor_hooks;	/* their ctx is the world */
 storage_fault_fn world_storage_fault;
+
+/* world_guard.c */
+struct guard_link world_guard_of(struct world_node *n);
+void world_guard_power_lost(struct world_node *n);
+void world_guard_expired(struct world_node *n);	/* the ledger says so of its present life */
+bool world_guard_is_fresh(const struct world_node *n);
 
 /* world_fence.c */
 struct fence_runner world_fence_of(struct world_node *n);
