@@ -8,8 +8,7 @@
  * the majority waits WAIT from the opening of the first view without the node. A migration goes
  * from 0 to 1. Each end says one word (all is sent; all is loaded) by command, and the commit of
  * the second word is the hand-over; the target's process bears its epoch from the beginning, so
- * it needs to be told nothing but that commit. The guard is not in the agent yet: the model is what
- * it is to be built by.
+ * it needs to be told nothing but that commit. lease.pml looks closer at one node.
  *
  * Bounds: MAXT ticks, FAULTS, MOVES (migrations and recoveries together).
  *
