@@ -116,7 +116,7 @@ through. The source tries the links that work first, each for 3 seconds. An agen
 and at the first link only: while such an agent runs, leave all TCP ports between the nodes open.
 
 Each node has an X25519 key for its life in _RUN_/migration.key, and the ledger carries the public halves. Both agents derive the key of one migration from these, and give it to their QEMU (*tls-creds-psk*).
-So no secret is sent or stored; but a host that can write into an open ring can give any order, which *domus check* warns of. Several streams and disks use the target's first address only, and disks take a second port.
+So no secret is sent or stored; but a host that can write into an open ring can give any order, which *domus check* warns of. Several streams and disks use the target's first address only, and disks take a second port. A qemu-nbd on the source carries each disk there, so that the guest never waits for that connection.
 
 # THE QEMU DRIVER
 

@@ -358,6 +358,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 Memory and disks travel encrypted, with a key for this one migration. *--plain* switches that off, and so does the fact *migration_plain=true* on both nodes. A cluster that still has an agent of an earlier version sends in the clear.
 
 A node receives at its addresses on the ring. *node set n2 migration_address=10.0.5.2* gives it a network of its own. *--bandwidth* limits this migration, memory and disks each; *domus-rules*(5) has a limit for all. *--streams* uses several connections. It needs *--plain*: if the handshake of one of several encrypted streams breaks, QEMU 7.2 can never migrate that guest again.
+A QEMU before 10 can crash when one of several streams breaks, so it sends by one stream, unless *node set n1 migration_streams=true* accepts that risk.
 
 A node that lacks memory, the processor model, a device or a volume is refused with that reason. A node that you name is also refused if it has an older QEMU, another accelerator, or less than the guest's own *cpu*; *--force* tries it all the same. A missing bridge or address fails the migration before anything is sent.
 

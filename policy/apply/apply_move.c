@@ -5,6 +5,7 @@
 
 #include "policy/carry.h"
 #include "policy/misses.h"
+#include "policy/offer.h"
 
 #include <string.h>
 
@@ -82,11 +83,19 @@ static void cancel_sending(struct model *m, struct guest *g, const char *why)
 	guest_note(m, g, SAY(g->move.failed, "; ", owner_name(m, g), " is to go on with it"));
 }
 
-static bool says_plain(const struct model *m, uint32_t node)
+static bool says(const struct model *m, uint32_t node, const char *fact)
 {
-	const struct fact *f = fact_find(&model_node(m, node)->facts, "migration_plain");
+	const struct fact *f = fact_find(&model_node(m, node)->facts, fact);
 
 	return f && !strcmp(fact_show(f).text, "true");
+}
+
+/* When one of several streams breaks in the last pass, a QEMU before 10 resumes the guest with inactive disks, and aborts. */
+static bool bears_streams(const struct model *m, uint32_t node)
+{
+	const char *version = offer_value(&model_node(m, node)->offers, "qemu:");
+
+	return m->level < 7 || !version[0] || version[1] != '.' || says(m, node, "migration_streams");
 }
 
 /* Both ends read it from here, so they agree whatever changes meanwhile. */
@@ -97,10 +106,14 @@ static void fix_manner(struct model *m, struct guest *g, uint32_t target)
 	if (!g->wants_move)
 		g->manner = (struct manner){ 0 };
 	g->manner.with_disks = carry_is_wanted(m, g);
-	g->manner.plain |= says_plain(m, g->owner.node) && says_plain(m, target);
+	g->manner.plain |= says(m, g->owner.node, "migration_plain") && says(m, target, "migration_plain");
 	g->manner.new_way = true;
 	if (g->manner.plain)
 		event_add(m, g->name, "this migration is not encrypted");
+	if (g->manner.streams > 1 && !bears_streams(m, g->owner.node)) {
+		g->manner.streams = 1;
+		event_add(m, g->name, "this migration uses one stream: a QEMU before 10 can crash when one of several breaks");
+	}
 }
 
 int apply_move_begin(struct model *m, const struct command *c, struct err *ret_err)
@@ -247,7 +260,7 @@ void move_sent(struct model *m, struct guest *g, const struct operation *op,
 static void try_harder(struct model *m, struct guest *g, const char *why)
 {
 	g->manner.brakes = true;
-	g->manner.streams = g->manner.streams ?: g->manner.plain ? BUSY_STREAMS : 1;
+	g->manner.streams = g->manner.streams ?: g->manner.plain && bears_streams(m, g->owner.node) ? BUSY_STREAMS : 1;
 	g->move.phase = MOVE_PREPARING;
 	g->move.target.epoch = m->index;
 	g->move.deadline_us = m->time_us + ha_conf_default.move_deadline_us;
