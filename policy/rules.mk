@@ -6,7 +6,7 @@ policy.may := base
 policy.cflags := -Wconversion
 policy.pure := %
 policy.units := model model_json apply apply_change guest_states node_states ha_exit lost_node ha_move sets planner plan capacity ha ha_rules ha_served ha_ruled
-policy.units += device away sites misses ha_company ha_limits ha_room ha_shutdown foretell pool_lock fact set window problem rules_parse rules_print rules_check
+policy.units += device away expiry sites misses ha_company ha_limits ha_room ha_shutdown foretell pool_lock fact set window problem rules_parse rules_print rules_check
 
 # They include what bison writes of the tokens.
 $(addprefix $(B)/obj/policy/lang/,grammar.o scanner.o scan.o expect.o): $(B)/made/policy/lang/grammar.h
@@ -22,7 +22,7 @@ arena.may := base policy kit
 arena.pkg := cmocka
 arena.adapters := %
 $(foreach t,model model_json apply apply_change guest_states node_states ha_exit lost_node ha_move sets planner plan capacity ha ha_rules ha_served ha_ruled \
-	device away sites misses ha_company ha_limits ha_room ha_shutdown foretell pool_lock, \
+	device away expiry sites misses ha_company ha_limits ha_room ha_shutdown foretell pool_lock, \
 	$(eval test_$t.may := arena crowd))
 policy.units += nic
 test_nic.may := arena hypervisor
