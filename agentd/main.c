@@ -11,8 +11,10 @@
 #include "engine/engine.h"
 #include "exec/incarnation.h"
 #include "goodbye.h"
+#include "guard/link.h"
 #include "host.h"
 #include "hypervisor/qemu.h"
+#include "hypervisor/slice.h"
 #include "options.h"
 #include "pcmk/exec.h"
 #include "proto/methods.h"
@@ -48,6 +50,7 @@ struct agent {
 	struct corosync_end *corosync_end;
 	struct side *side;
 	struct goodbye *goodbye;
+	struct guard_link guard;
 	struct engine *engine;
 	struct ctl *ctl;
 	struct env_timer *leaving, *listening;
@@ -146,6 +149,17 @@ static const struct storage_backend *const *list_backends(struct agent *a)
 	return a->backends;
 }
 
+static void open_guard(struct agent *a)
+{
+	const char *slice = a->options.cgroup;
+	char tools[PATH_MAX];
+
+	snprintf(tools, sizeof(tools), "%s/" SLICE_TOOLS, slice ?: "");
+	if (slice && !child_runner_hold_writers(a->children, tools))
+		slice = NULL;
+	a->guard = guard_link_new(a->options.run_dir, slice);
+}
+
 static int open_parts(struct agent *a, struct err *ret_err)
 {
 	char launcher[PATH_MAX];
@@ -163,6 +177,7 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	if (store_open(a->options.state_dir, &a->env, a->loop, &a->store, ret_err) < 0 ||
 	    incarnation_read(a->options.run_dir, &a->env, &conf.incarnation, ret_err) < 0)
 		return ret_err->code;
+	open_guard(a);
 	a->engine = engine_new(&conf);
 	a->side = corosync_side_new(a->loop);
 	a->storage = storage_new(&a->env, &children, list_backends(a));
@@ -214,7 +229,7 @@ static int run(struct agent *a, struct err *ret_err)
 	struct children children = child_runner_children(a->children);
 	static const struct engine_news news = { .ready = ready, .refused = refused, .failed = failed };
 	struct engine_parts parts = { .env = a->env, .store = a->store, .storage = a->storage, .driver = a->driver,
-				      .fence = a->fence, .log = log_text, .host = look_at_host, .host_ctx = a };
+				      .fence = a->fence, .guard = a->guard, .log = log_text, .host = look_at_host, .host_ctx = a };
 
 	int r = ctl_new(&a->env, a->engine, a->side, a->options.socket, &a->ctl, ret_err);
 
@@ -249,6 +264,7 @@ static void close_parts(struct agent *a)
 	pcmk_runner_free(&a->fence);
 	storage_free(a->storage);
 	engine_free(a->engine);
+	guard_link_free(&a->guard);
 	child_runner_free(a->children);
 	loop_free(a->loop);
 	if (a->lock_fd >= 0)

@@ -243,7 +243,9 @@ static void simple_answered(void *ctx, const struct err *err, const struct json_
 	const struct simple_step *row = &simple_steps[d->step];
 
 	(void)data;
-	if (!err->code && row->next != DOMAIN_STATE_INVALID && step_allowed(d->step, d->info.state))
+	if (!err->code && row->next != DOMAIN_STATE_INVALID)
+		qemu_slice_unmark(d, row->next == DOMAIN_PAUSED);
+	if (!err->code && row->next != DOMAIN_STATE_INVALID && (step_allowed(d->step, d->info.state) || d->info.state == DOMAIN_FROZEN))
 		qemu_set_state(d, row->next, row->why);
 	if (!err->code && (d->step == STEP_CONT || d->step == STEP_RESUME_SOURCE))
 		announce(d);
@@ -265,6 +267,8 @@ static int simple(struct domain *d, enum step step, driver_done_fn *done, void *
 
 	if (r < 0)
 		return r;
+	if (simple_steps[step].next == DOMAIN_RUNNING)
+		qemu_slice_age_mark(d);
 	if (step == STEP_ACTIVATE)
 		qemu_carry_close(d);
 	if (simple_steps[step].wakes)

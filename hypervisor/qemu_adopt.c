@@ -74,7 +74,7 @@ static enum domain_state adopted_state(const struct domain *d, const char *run_s
 
 	if (finished && strcmp(migration, "completed") == 0)
 		return DOMAIN_SENT;
-	if ((state == DOMAIN_RUNNING || state == DOMAIN_PAUSED || state == DOMAIN_SENDING) &&
+	if ((state == DOMAIN_RUNNING || state == DOMAIN_PAUSED || state == DOMAIN_FROZEN || state == DOMAIN_SENDING) &&
 	    migration_runs(migration))
 		return DOMAIN_SENDING;
 	return state == DOMAIN_SENDING ? DOMAIN_PAUSED : state;
@@ -179,8 +179,10 @@ static int adopt_process(struct domain *d, struct err *ret_err)
 	qemu_consoles_open(d);
 	if (d->record.carries) /* its mirrors are given up, and may hang */
 		stream_cut(&d->send.held, d->info.pid, d->pidfd);
+	qemu_slice_take(d, d->info.pid);
+	qemu_slice_take_tpm(d);
 	d->unannounced = true;
-	env_timer(&d->q->env, &d->adopt_deadline, ADOPT_US, adopt_late, d);
+	env_timer(&d->q->env, &d->adopt_deadline, qemu_slice_freezes(d->q) ? 0 : ADOPT_US, adopt_late, d);
 	qemu_reconnect(d);
 	return 0;
 }

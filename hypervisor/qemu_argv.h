@@ -21,6 +21,7 @@ struct qemu_argv_args {
 	const bool *disk_shared;       /* other guests write to it too; NULL: to none */
 	int first_fd;                  /* the taps: descriptor first_fd + i for NIC i */
 	bool incoming;                 /* waits for a migration stream */
+	bool unlocked;                 /* see domain_args */
 	bool cache_writeback;
 	bool sandbox_off;
 };

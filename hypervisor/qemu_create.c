@@ -139,6 +139,7 @@ static int came_up(struct domain *d, struct err *ret_err)
 	if (r < 0)
 		return r;
 	qemu_consoles_open(d);
+	qemu_slice_take_tpm(d);
 	d->info.kvm = d->q->accel == ACCEL_KVM;
 	r = qemu_save_record(d, ret_err);
 	qemu_left_watch(d);
@@ -200,7 +201,7 @@ static int launch(struct domain *d, struct err *ret_err)
 	_cleanup_(mem_freep) char *home = qemu_path(q->dir, &d->info.uuid, QEMU_HOME), *monitor = qemu_path(q->dir, &d->info.uuid, QEMU_AGENT_SOCKET);
 	_cleanup_(mem_freep) char *cgroup = q->cgroup ? qemu_path(q->cgroup, &d->info.uuid, QEMU_CGROUP) : NULL;
 	_cleanup_(mem_freep) const char **argv = mem_alloc0((LAUNCH_QEMU + d->argv.args.n + 1) * sizeof(*argv));
-	struct child_spec spec = { .argv = argv, .fds = d->taps.fds, .n_fds = d->taps.n, .deadline_us = SPAWN_TIMEOUT_US };
+	struct child_spec spec = { .argv = argv, .fds = d->taps.fds, .n_fds = d->taps.n, .deadline_us = SPAWN_TIMEOUT_US, .writes = true };
 	char weight[16];
 	const char *const head[LAUNCH_QEMU] = { q->launcher, home, monitor, cgroup ?: "", weight };
 
@@ -221,6 +222,7 @@ static void prepared(void *ctx, const struct child_end *end)
 	d->child = NULL;
 	if (end->status != 0)
 		spawn_error(d, end, &err);
+	qemu_slice_take_tpm(d);
 	if (end->status != 0 || launch(d, &err) < 0)
 		qemu_create_fail(d, &err);
 }
@@ -291,6 +293,7 @@ struct qemu_argv_args qemu_args_of(const struct qemu *q, const struct domain_arg
 		.disk_shared = args->disk_shared,
 		.first_fd = FIRST_CHILD_FD,
 		.cache_writeback = q->cache_writeback,
+		.unlocked = args->unlocked,
 		.sandbox_off = q->sandbox_off,
 	};
 }

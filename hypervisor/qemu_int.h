@@ -255,6 +255,15 @@ int qemu_keep(void *drv, struct domain *d, const char *order, keeper_done_fn *do
 void qemu_keep_stop(struct keeper *k);
 void qemu_keepers_forget(struct qemu *q); /* they clear up by themselves */
 
+/* qemu_slice.c: see slice.h. */
+bool qemu_slice_freezes(const struct qemu *q); /* no QEMU may answer before the thaw */
+void qemu_slice_take(const struct domain *d, int pid); /* into the guest's cgroup */
+void qemu_slice_take_tpm(const struct domain *d);
+bool qemu_slice_is_marked(const struct domain *d);
+void qemu_slice_mark(const struct domain *d);
+void qemu_slice_age_mark(const struct domain *d);
+void qemu_slice_unmark(const struct domain *d, bool new_too);
+
 /* qemu_offers.c */
 bool qemu_offers(void *drv, struct buf *out);
 

@@ -61,7 +61,8 @@ int qemu_keep(void *drv, struct domain *d, const char *order, keeper_done_fn *do
 	vec_push(&q->keepers, k);
 	r = q->children.ops->spawn(
 		q->children.ctx,
-		&(struct child_spec){ .argv = argv, .input = order, .fds = line, .n_fds = 1 },
+		&(struct child_spec){
+			.argv = argv, .input = order, .fds = line, .n_fds = 1, .writes = true },
 		ended, k, &k->child, ret_err);
 	close(line[0]);
 	if (r < 0)

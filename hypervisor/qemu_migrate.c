@@ -244,6 +244,13 @@ static void resumed(void *ctx, const struct err *err, const struct json_t *data)
 		failed(d, DOMAIN_RUNNING, "");
 }
 
+/* Only the caller knows when the guest may go on (rule G6). */
+static void stay_frozen(struct domain *d)
+{
+	qemu_slice_mark(d);
+	failed(d, DOMAIN_FROZEN, "");
+}
+
 /*
  * After a failure QEMU runs the guest again by itself, some moments after it said so. If it did
  * not, it is our turn: "completed" was never said, so nobody else may run it.
@@ -264,6 +271,8 @@ static void settled(void *ctx, const struct err *err, const struct json_t *data)
 		failed(d, state, "");
 	else if (d->send.paused_before)
 		failed(d, DOMAIN_PAUSED, "");
+	else if (state == DOMAIN_FROZEN || qemu_slice_freezes(d->q))
+		stay_frozen(d);
 	else
 		qmp_conn_call(d->qmp, "cont", NULL, resumed, d);
 }

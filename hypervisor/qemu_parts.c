@@ -97,7 +97,7 @@ static void put_file(const struct qemu_argv_args *a, const struct spec_disk *dri
 	if (a->disk_is_device[i] && a->disk_formats && strcmp(a->disk_formats[i], "raw") != 0)
 		buf_printf(b, ",file.node-name=%s" QEMU_DISK_FILE, qemu_node_name(drive, node));
 	buf_printf(b, ",file.locking=%s,file.aio=threads,file.filename=",
-		   drive->at.slot == SPEC_SLOT_TPM ? "off" : "on");
+		   a->unlocked || drive->at.slot == SPEC_SLOT_TPM ? "off" : "on");
 	qemu_put_value(b, a->disk_paths[i]);
 }
 

@@ -3,6 +3,7 @@
 #include "qemu_record.h"
 
 #include "qemu_argv.h"
+#include "slice.h"
 
 #include <fcntl.h>
 #include <jansson.h>
@@ -192,7 +193,7 @@ void qemu_record_remove(const char *dir, const struct id *uuid)
 	static const char *const suffixes[] = {
 		QEMU_RECORD,	   QEMU_RECORD ".new", QEMU_AGENT_SOCKET,
 		QEMU_GUARD_SOCKET, QEMU_KEEP_SOCKET, QEMU_PORT_SOCKET,   QEMU_PIDFILE,
-		QEMU_TPM_SOCKET,   QEMU_TPM_PIDFILE,
+		QEMU_TPM_SOCKET,   QEMU_TPM_PIDFILE,   SLICE_MARK, SLICE_OLD_MARK,
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(suffixes); i++) {

@@ -66,7 +66,9 @@ static void spawn(struct domain *d, struct qemu_relay *r, int listener)
 		"tls-creds-psk,id=tls,endpoint=client,dir=.,priority=" QEMU_TLS_PRIORITY,
 		NULL
 	};
-	const struct child_spec spec = { .argv = argv, .fds = &listener, .n_fds = 1 };
+	const struct child_spec spec = {
+		.writes = true, .argv = argv, .fds = &listener, .n_fds = 1
+	};
 
 	if (d->record.confined && geteuid() == 0)
 		snprintf(user, sizeof(user), "%u", LAUNCH_USER(d->info.pid));

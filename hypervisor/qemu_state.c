@@ -90,6 +90,7 @@ int qemu_state_prepare(struct domain *d, child_done_fn *done, struct err *ret_er
 	const struct sock_fprog filter = { ARRAY_SIZE(keep_size), keep_size };
 	const struct child_spec spec = { .argv = (const char *const *)d->before.args.v,
 					 .deadline_us = 30 * US_PER_S,
+					 .writes = true,
 					 .filter = &filter };
 
 	return d->q->children.ops->spawn(d->q->children.ctx, &spec, done, d, &d->child, ret_err);

@@ -40,6 +40,8 @@ enum domain_state qemu_state_of(const struct domain *d, const char *run_state)
 	for (size_t i = 0; i < ARRAY_SIZE(run_states); i++)
 		if (strcmp(run_states[i].run_state, run_state) == 0)
 			state = run_states[i].state;
+	if (state == DOMAIN_PAUSED && d->info.state != DOMAIN_PAUSED && qemu_slice_is_marked(d))
+		return DOMAIN_FROZEN;
 	/*
 	 * An incoming guest never passes through prelaunch; it stands in paused until it is
 	 * activated.
@@ -199,7 +201,12 @@ static void qmp_closed(void *ctx, const char *why)
 		env_timer(&d->q->env, &d->timer, RECONNECT_US, reconnect_fires, d);
 }
 
-static const struct qmp_conn_events conn_events = { qmp_event, qmp_closed };
+static bool qmp_frozen(void *ctx)
+{
+	return qemu_slice_freezes(((struct domain *)ctx)->q);
+}
+
+static const struct qmp_conn_events conn_events = { qmp_event, qmp_closed, qmp_frozen };
 
 int qemu_connect(struct domain *d, struct err *ret_err)
 {

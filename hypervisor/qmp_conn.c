@@ -54,6 +54,7 @@ struct qmp_conn {
 	VEC(struct call *) calls;
 	struct env_timer *end_timer, *greet_timer;
 	struct err end;
+	struct mono excused_until;
 };
 
 static struct call *call_take(struct qmp_conn *c, uint64_t id)
@@ -133,6 +134,16 @@ static bool is_slow(const struct qmp_conn *c)
 	return false;
 }
 
+/* The excuse outlasts the next deadline, which may come just after the thaw. */
+static bool excuse(struct qmp_conn *c)
+{
+	struct mono now = env_now(&c->env);
+
+	if (c->events->frozen && c->events->frozen(c->ctx))
+		c->excused_until = mono_add(now, QMP_TIMEOUT_US * 3 / 2);
+	return mono_diff_us(c->excused_until, now) > 0;
+}
+
 /*
  * Whatever was missed meanwhile, events too, is asked for anew by who connects again: so a QEMU
  * that does not answer loses its connection.
@@ -143,7 +154,7 @@ static void call_late(void *ctx)
 	struct qmp_conn *c = call->conn;
 	struct err err;
 
-	if (!call->slow && is_slow(c)) {
+	if (excuse(c) || (!call->slow && is_slow(c))) {
 		env_timer(&c->env, &call->timer, QMP_TIMEOUT_US, call_late, call);
 		return;
 	}
@@ -155,8 +166,13 @@ static void call_late(void *ctx)
 /* Somebody else has the monitor, or its main loop hangs. */
 static void greeting_late(void *ctx)
 {
+	struct qmp_conn *c = ctx;
 	struct err err;
 
+	if (excuse(c)) {
+		env_timer(&c->env, &c->greet_timer, QMP_TIMEOUT_US, greeting_late, c);
+		return;
+	}
 	err_set(&err, -ETIMEDOUT, "QMP: QEMU does not greet");
 	conn_hang_up(ctx, &err);
 }

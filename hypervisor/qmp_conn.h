@@ -19,6 +19,8 @@ struct qmp_conn_events {
 	 * in its time. Every command under way has been answered with an error before.
 	 */
 	void (*closed)(void *ctx, const char *why);
+	/* Asked at each deadline, which is put off while QEMU is frozen. May be NULL. */
+	bool (*frozen)(void *ctx);
 };
 
 /*

@@ -14,7 +14,7 @@ hypervisor.adapters += qemu_change.c qemu_wire.c qemu_state.c qemu_offers.c
 hypervisor.units += machines
 MANUALS += hypervisor/guest.5.scd
 
-hypervisor.adapters += qemu_home.c qemu_lend.c qemu_way.c qemu_ladder.c qemu_carry.c stream_cut.c qemu_relay.c
+hypervisor.adapters += qemu_home.c qemu_lend.c qemu_way.c qemu_ladder.c qemu_carry.c stream_cut.c qemu_relay.c qemu_slice.c
 PROGRAMS += domus-launch
 domus-launch.main := hypervisor/launch/main.c
 domus-launch.may := base hypervisor

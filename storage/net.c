@@ -11,6 +11,7 @@
 
 #include "base/mem.h"
 #include "base/net_disk.h"
+#include "storage/writes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -387,7 +388,7 @@ static int run(struct net_job *j, const char *script, int64_t deadline_us, struc
 	struct tool_file disk;
 	const char *argv[] = { "/bin/sh", "-c", script, "domus-storage", list ? n->server.host : disk.name, list ? port : j->work.file,
 			       list ? disk.name : j->work.format, disk.object, j->salt.text, NULL };
-	const struct child_spec spec = { .argv = argv, .said = child_said, .deadline_us = deadline_us };
+	const struct child_spec spec = { .argv = argv, .said = child_said, .writes = storage_op_writes(j->work.op), .deadline_us = deadline_us };
 
 	tool_file_of_disk(&j->disk, &disk);
 	snprintf(port, sizeof(port), "%u", n->server.port);

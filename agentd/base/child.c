@@ -8,6 +8,8 @@
 #include "vec.h"
 
 #include <fcntl.h>
+#include <libgen.h>
+#include <linux/sched.h>
 #include <linux/seccomp.h>
 #include <poll.h>
 #include <signal.h>
@@ -16,6 +18,8 @@
 #include <sys/mman.h>
 #include <sys/pidfd.h>
 #include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -52,6 +56,7 @@ struct child_runner {
 	struct loop *loop;
 	struct env env;
 	VEC(struct child *) children;
+	int writers;		/* their cgroup, or -1 */
 };
 
 static void close_fd(int *fd)
@@ -158,6 +163,7 @@ struct plan {
 	char *env[3];
 	int *fds;		/* what becomes 0, 1, 2, 3 ... */
 	int n_fds;
+	int cgroup;		/* -1: ours */
 	const struct sock_fprog *filter;
 };
 
@@ -233,10 +239,18 @@ static int output_open(struct output *o, int *ret_theirs)
 	return fcntl(o->fd, F_SETFL, O_NONBLOCK);
 }
 
+/* A child that is born in a frozen cgroup runs no instruction, and its parent does not wait for it (rule G5). */
+static pid_t fork_into(int cgroup)
+{
+	struct clone_args args = { .flags = CLONE_INTO_CGROUP, .exit_signal = SIGCHLD, .cgroup = (unsigned int)cgroup };
+
+	return cgroup < 0 ? fork() : (pid_t)syscall(SYS_clone3, &args, sizeof(args));
+}
+
 /* By fork, not by posix_spawn: that would hold up the loop until the program has been read from its disk. */
 static int start(struct child *c, struct plan *p)
 {
-	c->pid = fork();
+	c->pid = fork_into(p->cgroup);
 	if (c->pid == 0)
 		run_child(p);
 	if (c->pid < 0)
@@ -264,7 +278,7 @@ static int launch(struct child *c, const struct child_spec *spec)
 	const char *path = getenv("PATH");
 	_cleanup_(buf_free) struct buf path_entry = {0};
 	VEC(int) fds = {0};
-	struct plan p = { .argv = spec->argv, .filter = spec->filter };
+	struct plan p = { .argv = spec->argv, .filter = spec->filter, .cgroup = spec->writes ? c->runner->writers : -1 };
 	int failed = 0;
 
 	buf_str(&path_entry, "PATH=");
@@ -349,8 +363,22 @@ struct child_runner *child_runner_new(struct loop *l)
 	struct child_runner *r = mem_new(struct child_runner);
 
 	r->loop = l;
+	r->writers = -1;
 	r->env = loop_env(l);
 	return r;
+}
+
+bool child_runner_hold_writers(struct child_runner *r, const char *cgroup)
+{
+	_cleanup_(mem_freep) char *copy = mem_strdup(cgroup);
+	bool has_clone3 = syscall(SYS_clone3, NULL, 0) < 0 && errno == EINVAL;
+
+	mkdir(dirname(copy), 0755);
+	mkdir(cgroup, 0755);
+	r->writers = open(cgroup, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (!has_clone3 || faccessat(r->writers, "cgroup.freeze", W_OK, 0) < 0)
+		close_fd(&r->writers);
+	return r->writers >= 0;
 }
 
 void child_runner_free(struct child_runner *r)
@@ -367,6 +395,7 @@ void child_runner_free(struct child_runner *r)
 		child_free(c);
 	}
 	vec_free(&r->children);
+	close_fd(&r->writers);
 	free(r);
 }
 

@@ -40,6 +40,7 @@ struct child_spec {
 	int64_t deadline_us;	/* 0 = none */
 	size_t out_max;		/* so much of its standard output is kept; 0 = 64 KiB */
 	const struct sock_fprog *filter;	/* a seccomp program for it and its children, or NULL */
+	bool writes;		/* to volumes: domus-guardd kills it in a freeze, see child_runner_hold_writers */
 	child_said_fn *said;	/* with @arg of spawn, before @done; it may not cancel the child. NULL: not of interest */
 };
 
@@ -66,6 +67,8 @@ struct loop;
 struct child_runner;
 struct child_runner *child_runner_new(struct loop *l);
 void child_runner_free(struct child_runner *r);	/* not from inside @done; accepts NULL */
+/* From now on children that write are born in @cgroup, which is made with its parent. False: this host cannot do that. */
+bool child_runner_hold_writers(struct child_runner *r, const char *cgroup);
 struct children child_runner_children(struct child_runner *r);
 
 #endif

@@ -8,6 +8,7 @@
 #include "storage/backend.h"
 #include "storage/image/image.h"
 #include "storage/tool_file.h"
+#include "storage/writes.h"
 
 #include <string.h>
 
@@ -144,6 +145,7 @@ static void run(struct job *j, const char *script, const char *first, const char
 		.input = w->op == STORAGE_TEND ? w->link.secret : NULL,
 		.deadline_us = w->op == STORAGE_CREATE || w->wipe ? 0 : QUICK_US,
 		.out_max = 1 << 20,
+		.writes = storage_op_writes(w->op),
 	};
 	struct err err;
 

@@ -154,7 +154,7 @@ static int run(struct image *i, enum image_step step, const char *target, const 
 	const char *known = !device ? "" : strcmp(format, "qcow2") ? "-n" : "-n --target-is-zero";
 	const char *argv[] = { "/bin/sh", "-c", steps[step].script, "domus-image", i->path, target, name, format, known, NULL };
 	int filter = sandbox_filter(step == STEP_FETCH), r;
-	struct child_spec spec = { .argv = argv, .fds = &filter, .n_fds = 1, .deadline_us = steps[step].deadline_us, .said = said };
+	struct child_spec spec = { .argv = argv, .fds = &filter, .n_fds = 1, .deadline_us = steps[step].deadline_us, .said = said, .writes = true };
 
 	if (filter < 0)
 		return err_set(ret_err, -errno, "cannot %s an image: no sandbox can be made", steps[step].what);

@@ -7,6 +7,7 @@
 #include "lvm_priv.h"
 #include "storage/progress.h"
 #include "storage/tool_file.h"
+#include "storage/writes.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -428,7 +429,7 @@ static void child_said(void *arg, const char *text, size_t len)
 
 int lvm_run(struct lvm_job *j, const char *const *words, int64_t deadline_us, struct err *ret_err)
 {
-	struct child_spec spec = { .argv = words, .deadline_us = deadline_us, .out_max = LVM_REPORT_MAX, .said = child_said };
+	struct child_spec spec = { .argv = words, .deadline_us = deadline_us, .writes = storage_op_writes(j->work.op), .out_max = LVM_REPORT_MAX, .said = child_said };
 	const struct children *c = j->lvm->site->children;
 	int r = c->ops->spawn(c->ctx, &spec, child_ended, j, &j->child, ret_err);
 

@@ -90,10 +90,10 @@ def option(arguments: list[str], name: str) -> str:
     return arguments[arguments.index(name) + 1] if name in arguments[:-1] else ""
 
 
-def guard_socket(pid: int, arguments: list[str]) -> str:
-    """The second QMP socket's path, as it can be reached from here."""
+def spare_socket(pid: int, arguments: list[str], monitor: str) -> str:
+    """A spare QMP socket's path, as it can be reached from here."""
     for argument in arguments:
-        if argument.startswith("socket,") and "id=guard," in argument:
+        if argument.startswith("socket,") and f"id={monitor}," in argument:
             path = re.search(r"path=([^,]+)", argument)
             return f"/proc/{pid}/root{path.group(1)}" if path else ""
     return ""
@@ -104,6 +104,7 @@ class Checker:
 
     def __init__(self, lab: Lab) -> None:
         self.nodes = lab.nodes
+        self.monitor = "keep" if lab.config.get("guard") else "guard"       # domus-guardd needs its own
         self.watched: dict[tuple[int, str], Watched] = {}
         self.tasks: set[asyncio.Task] = set()
         self.failures: list[dict] = []
@@ -119,7 +120,7 @@ class Checker:
                 arguments = arguments_of(pid)
                 uuid = option(arguments, "-uuid")
                 if uuid and (pid, uuid) not in self.watched:
-                    self.begin(node, pid, uuid, guard_socket(pid, arguments))
+                    self.begin(node, pid, uuid, spare_socket(pid, arguments, self.monitor))
 
     def begin(self, node: Node, pid: int, uuid: str, path: str) -> None:
         """Starts the watch of one process."""

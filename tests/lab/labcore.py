@@ -7,9 +7,10 @@ Everything of a lab lies in its folder, BUILD/lab/NAME:
     n1/etc lib log     the node's /etc/corosync, /var/lib, /var/log; they outlive its boots
     n1/secrets         its /etc/domus
     n1/agentd.log      what the node's agent says;  n1/fault  how its power switch is to fail
+    n1/board cgroup    with a guard: its watchdog (labboard.py, labwatch.py), and where it sees its cgroup
     srv/domus          seen by all nodes as /srv/domus: the shared storage
     cuts               cables that are cut;  power  the program by which fence_lab switches a node on
-Nothing of it is in the host's own namespaces but the processes.
+Nothing of it is in the host's own namespaces but the processes, and a cgroup for each node with a guard.
 """
 
 from __future__ import annotations
@@ -26,15 +27,17 @@ import sys
 from pathlib import Path
 from typing import Iterator
 
+import labboard
 import labtext
-from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, end_process, is_alive, is_zombie, name_of,
+from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, end_process, is_alive, is_stopped, is_zombie, name_of,
                      parent, processes_in, read_life, send_signal, stat_fields, wait_for)
 
 SOURCE = Path(__file__).resolve().parent
 SWITCH = "switch"
-DAEMONS = {"agent": "domus-agentd", "corosync": "corosync"}
+DAEMONS = {"agent": "domus-agentd", "corosync": "corosync", "guardd": "domus-guardd"}
+LOGS = {"agent": "agentd.log", "corosync": "corosync.out", "guardd": "guardd.log"}
 DEFAULTS = {"nodes": 0, "token": 1000, "token_coefficient": 0, "agents": True, "agent_args": [],
-            "links": 1, "link_mode": "active", "conf_edits": [], "quorate": True}
+            "links": 1, "link_mode": "active", "conf_edits": [], "quorate": True, "guard": False}
 
 
 def build_folder() -> Path:
@@ -122,6 +125,8 @@ class Node(Place):
         super().__init__(lab, f"n{number}")
         self.number = number
         self.address = labtext.address(number)
+        self.board = self.folder / "board"
+        self.slice = self.folder / "cgroup/guests"
 
     def command(self, *arguments: str) -> list[str]:
         return ["nsenter", "-t", str(self.life.pid), "-m", "-u", "-n", "--", *arguments]
@@ -143,13 +148,30 @@ class Node(Place):
         self.lab.switch.start("nodes.log", str(self.lab.program("lab_node")), str(self.folder), self.name)
         self.wait_for_life(old)
         self.lab.switch.shell(labtext.cable(self.name, self.number, self.life.pid))
+        if self.lab.config.get("guard"):
+            self.fit_board()
         self.shell(labtext.node_setup(self.folder, self.lab.folder / "srv", self.lab.build, self.number))
         if self.lab.config["links"] > 1:
             self.lab.switch.shell(labtext.second_cable(self.name, self.number, self.life.pid))
             self.shell(labtext.second_setup(self.number))
         self.daemon("corosync", "start")
+        if self.lab.config.get("guard"):
+            self.daemon("guardd", "start")
         if self.lab.config["agents"]:
             self.daemon("agent", "start")
+
+    def fit_board(self) -> None:
+        """Gives this life a fresh cgroup, a watchdog, and the process outside that plays it."""
+        cgroup = labboard.cgroup_of(self.folder)
+        labboard.make_board(self.board)
+        labboard.remove_cgroup(cgroup)
+        cgroup.mkdir()
+        self.slice.parent.mkdir(exist_ok=True)
+        self.exec("mount", "-n", "--bind", str(cgroup), str(self.slice.parent))
+        self.keep_down("guardd")
+        self.keep_down("agent")
+        self.lab.switch.start("watch.log", "/usr/bin/python3", "-B", str(SOURCE / "labwatch.py"), self.lab.name, self.name,
+                              str(self.life.pid))
 
     def crash(self) -> None:
         """The power fails."""
@@ -166,7 +188,10 @@ class Node(Place):
         """How a daemon of the node is started."""
         if daemon == "corosync":
             return ["corosync", "-f"]
-        return [str(self.agent_program()), "--run-dir", "/run/domus", "--state-dir", "/var/lib/domus",
+        if daemon == "guardd":
+            return labboard.guardd_command(self.lab.build, self.board, Path("/run/domus"), self.slice)
+        cgroup = ["--cgroup", str(self.slice)] if self.lab.config.get("guard") else []
+        return [str(self.agent_program()), *cgroup, "--run-dir", "/run/domus", "--state-dir", "/var/lib/domus",
                 "--fence-dir", str(self.lab.build / "bin"), "--secrets-dir", str(self.folder / "secrets"), *self.lab.config["agent_args"]]
 
     def agent_program(self) -> Path:
@@ -183,14 +208,27 @@ class Node(Place):
 
     def daemon(self, daemon: str, verb: str) -> int:
         """start, stop, kill or restart; returns the pid that now runs, 0 for none."""
+        if verb != "kill":
+            self.keep_down(daemon)
         pid = self.daemon_pid(daemon)
         if verb in ("stop", "kill", "restart") and pid:
             end_process(pid, signal.SIGKILL if verb == "kill" else signal.SIGTERM, 20)
             pid = 0
         if verb in ("start", "restart") and not pid:
-            log = "agentd.log" if daemon == "agent" else "corosync.out"
-            pid = self.start(log, *self.daemon_command(daemon))
+            pid = self.start(LOGS[daemon], *self.daemon_command(daemon))
+        if verb in ("start", "restart"):
+            (self.folder / f"{daemon}.stopped").unlink(missing_ok=True)
         return pid
+
+    def keep_down(self, daemon: str) -> None:
+        """A lab with a guard restarts its agents and guardds. This ends that until the daemon's next start."""
+        (self.folder / f"{daemon}.stopped").touch()
+
+    def revive(self, daemon: str) -> int:
+        """Starts a daemon that should run and does not; returns its pid, or 0 if it is not to run now."""
+        if (self.folder / f"{daemon}.stopped").exists() or is_stopped(self.life.pid):
+            return 0
+        return self.daemon_pid(daemon) or self.start(LOGS[daemon], *self.daemon_command(daemon))
 
     def agent(self, verb: str) -> int:
         """start, stop, kill or restart."""
@@ -203,7 +241,7 @@ class Node(Place):
     def pause(self) -> None:
         """Stops all of the node's processes where they stand, as a virtual machine can be stopped."""
         def stop() -> bool:
-            running = [pid for pid in self.processes() if stat_fields(pid)[:1] not in ([], ["T"], ["Z"])]
+            running = [pid for pid in self.processes() if not is_stopped(pid)]
             for pid in running:
                 send_signal(pid, signal.SIGSTOP)
             return not running
@@ -231,6 +269,7 @@ class Node(Place):
     def logs(self) -> dict[str, Path]:
         """The node's logs by name."""
         return {"agentd": self.folder / "agentd.log", "corosync": self.folder / "log/corosync/corosync.log",
+                "guardd": self.folder / "guardd.log",
                 "corosync output": self.folder / "corosync.out", "first process": self.lab.switch.folder / "nodes.log"}
 
     def guests(self) -> list[int]:
@@ -302,12 +341,14 @@ class Lab:
         """Makes a lab of @nodes nodes and waits until corosync is quorate on all. An old one of this name goes.
 
         Wishes are those of DEFAULTS. "links" 2 gives the ring a second network; "conf_edits" are pairs of a text in
-        corosync.conf and what stands there instead; with "quorate" False no ring is waited for."""
+        corosync.conf and what stands there instead; with "quorate" False no ring is waited for; "guard" gives each node
+        domus-guardd and a watchdog (see guardkit.py)."""
         require_root()
         if not 1 <= nodes <= 16:
             raise LabError(f"{nodes} nodes: a lab has 1 to 16")
         config = {**DEFAULTS, "nodes": nodes, **wishes}
-        for name in ("lab_node", "fence_lab", *(["domus-agentd"] if config["agents"] else [])):
+        for name in ("lab_node", "fence_lab", *(["domus-agentd"] if config["agents"] else []),
+                     *(["domus-guardd", "lab_board.so"] if config["guard"] else [])):
             self.program(name)
         with self.lock():
             self.take_down()
@@ -371,6 +412,8 @@ class Lab:
                     end_process(pid, signal.SIGKILL, 10)
             if not left:
                 break
+        for board in self.folder.glob("*/board"):
+            labboard.remove_cgroup(labboard.cgroup_of(board.parent))
         for name in ("srv", "power", "config.json", "cuts") if keep_logs else ():
             path = self.folder / name
             shutil.rmtree(path) if path.is_dir() else path.unlink(missing_ok=True)

@@ -50,6 +50,16 @@ def is_zombie(pid: int) -> bool:
     return not fields or fields[0] == "Z"
 
 
+def is_stopped(pid: int) -> bool:
+    """True for what has ended or is stopped. A frozen process sleeps on with its SIGSTOP, and takes it at the thaw."""
+    try:
+        status = dict(line.split(":\t", 1) for line in Path(f"/proc/{pid}/status").read_text().splitlines() if ":\t" in line)
+    except OSError:
+        return True
+    state, pending = status["State"][0], int(status["ShdPnd"], 16)
+    return state in "TZ" or (state == "S" and bool(pending >> (signal.SIGSTOP - 1) & 1))
+
+
 def parent(pid: int) -> int:
     """The parent's pid, 0 when there is no such process."""
     fields = stat_fields(pid)

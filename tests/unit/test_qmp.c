@@ -229,7 +229,7 @@ static void on_closed(void *ctx, const char *why)
 	f->closed++;
 }
 
-static const struct qmp_conn_events conn_events = { on_event, on_closed };
+static const struct qmp_conn_events conn_events = { on_event, on_closed, NULL };
 
 static void on_answer(void *ctx, const struct err *err, const struct json_t *data)
 {

@@ -1,0 +1,10 @@
+# SPDX-License-Identifier: Apache-2.0
+# Of base and hypervisor it takes only names: the program needs no library but libc.
+ROOMS += guardd
+guardd.dir := agentd/guardd
+guardd.may := base hypervisor guard
+
+PROGRAMS += domus-guardd
+domus-guardd.main := agentd/guardd/main.c
+domus-guardd.may := base hypervisor guard guardd
+domus-guardd.install := sbin
