@@ -67,3 +67,9 @@ bench-keep:
 	@packaging/deps.sh install ocf
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@set -e; for part in tests/bench/keep_*.py; do BUILD=$(abspath $(B)) $(PYTHON) $$part; done
+
+# More than an hour, so not a part of make bench. ARGS="--only times" takes five minutes.
+.PHONY: bench-guard
+bench-guard:
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_guard.py $(ARGS)
