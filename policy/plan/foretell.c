@@ -19,6 +19,14 @@ static bool is_lost(const struct whatif *what, uint32_t node)
 	return false;
 }
 
+/* A guarded node tells token + 2 x consensus, which is 3.4 token times as a rule. A ring forms in 2.2. */
+static int64_t ring_us(const struct play *p, const struct whatif *what)
+{
+	const struct node *n = what->n_lost ? model_node(p->m, what->lost[0]) : NULL;
+
+	return n && n->terms.ring_ms ? n->terms.ring_ms * US_PER_MS * 22 / 34 : p->times->ring_us;
+}
+
 /* They are down from the beginning; the rest of the cluster hears of it with the new ring. */
 static void down_meanwhile(struct play *p, const struct whatif *what)
 {
@@ -28,7 +36,7 @@ static void down_meanwhile(struct play *p, const struct whatif *what)
 		const struct guest *g = model_guest(p->m, f->name);
 
 		if (g && !play_is_down(g) && g->desired == DESIRED_RUNNING && is_lost(what, g->owner.node))
-			f->down_us += p->times->ring_us;
+			f->down_us += ring_us(p, what);
 	}
 }
 
@@ -49,7 +57,7 @@ static void lose(struct play *p, const struct whatif *what)
 		if (!is_lost(what, *id))
 			vec_push(&ring, *id);
 	down_meanwhile(p, what);
-	play_pass(p, p->now_us + p->times->ring_us);
+	play_pass(p, p->now_us + ring_us(p, what));
 	p->done_us = p->now_us;
 	at = play_next(p);
 	at.term++;

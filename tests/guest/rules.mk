@@ -29,6 +29,7 @@ $(GUEST)/initrd.img: $(GUEST)/init $(GUEST_CACHE)/package tests/guest/kernel.py
 	$(if $(V),,@echo "  GUEST $@")
 	$(Q)$(PYTHON) tests/guest/kernel.py initrd $(GUEST_CACHE) $(GUEST)/init $@
 
-$(GUEST)/tally: tests/guest/tally.s
+LAB_NEEDS += $(GUEST)/stamp
+$(GUEST)/tally $(GUEST)/stamp: $(GUEST)/%: tests/guest/%.s
 	@mkdir -p $(@D)
 	$(Q)$(AS) --32 -o $@.o $< && $(LD) -m elf_i386 -Ttext 0x7c00 -e 0x7c00 --oformat binary -o $@ $@.o

@@ -59,3 +59,9 @@ check-slow:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider \
 		--basetemp=$(abspath $(B))/pytest-slow $(if $K,-k "$K") $(wildcard tests/lab/slow_*.py)
+
+#	make torture [ROUNDS=200] [SEED=1]	five guarded nodes under random trouble
+.PHONY: torture
+torture:
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture.py $(or $(ROUNDS),200) $(or $(SEED),1)
