@@ -88,6 +88,9 @@ static const struct field command_rows[] = {
 	TEXT(72, command, terms.text, .since = 7),
 	ROW(73, U32, command, terms.watchdog_s, .since = 7),
 	ROW(74, BOOL, command, softdog, .since = 7),
+	ROW(75, U32, command, retries, .since = 7),
+	ROW(76, U32, command, delay_s, .since = 7),
+	ROW(77, U32, command, patience_s, .since = 7),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

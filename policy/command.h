@@ -73,7 +73,8 @@ struct command {
 	char text[MODEL_PATH_MAX];
 	char reason[MODEL_TEXT_MAX];
 	struct guest *guest;		/* owned */
-	VEC(struct fence_conf_param) params;
+	conf_params params;
+	uint32_t retries, delay_s, patience_s;	/* CMD_FENCE_TUNE; since level 7 */
 	facts facts, unset;
 	offers offers;
 	struct guard_terms terms;	/* CMD_GUARD_TERMS; since level 7, as the next one */

@@ -230,3 +230,13 @@ COMMAND(GUARD_TERMS, guard_terms, "guard-terms", 7,
 COMMAND(GUARD_KEPT, guard_kept, "guard-kept", 7, "node incarnation epoch")
 /* the leader; it has waited long enough since it applied the absence of index `epoch` */
 COMMAND(GUARD_EXPIRED, guard_expired, "guard-expired", 7, "node epoch executor")
+
+/* ---- fence levels ---- */
+
+/* people; as NODE_FENCE_SET, for a further device */
+COMMAND(FENCE_ADD, fence_add, "fence-add", 7, "node name params level trust size text")
+/* people; epoch: the device's `set` */
+COMMAND(FENCE_REMOVE, fence_remove, "fence-remove", 7, "node epoch")
+COMMAND(FENCE_TUNE, fence_tune, "fence-tune", 7, "node retries delay_s patience_s")
+/* executors; epoch: the node's `cut`; text: why its fabric devices are not on */
+COMMAND(UNFENCED, unfenced, "unfenced", 7, "node epoch ok text")

@@ -10,14 +10,11 @@
 #include "base/table.h"
 #include "base/vec.h"
 #include "policy/fact.h"
+#include "policy/model_fence.h"
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#define MODEL_NAME_MAX	 64
-#define MODEL_TEXT_MAX	 256
-#define MODEL_PATH_MAX	 1024
-#define MODEL_PARAMS_MAX 32
 #define MODEL_EVENTS_MAX 10000	/* the newest are kept */
 #define MODEL_EVENTS_LEVEL4 1000
 #define MODEL_REASONS_MAX 16	/* per guest, the newest */
@@ -315,31 +312,6 @@ enum going {
 };
 TABLE_DECLARE(going, enum going);
 
-enum proof_kind {
-	PROOF_NONE,
-	PROOF_FENCED,
-	PROOF_CONFIRMED,
-	PROOF_RESTARTED,
-	PROOF_EXPIRED,		/* that life may go on, but it writes nothing; since level 7 */
-	PROOF_KIND_MAX,
-	PROOF_KIND_INVALID = -1
-};
-TABLE_DECLARE(proof_kind, enum proof_kind);
-
-/*
- * That one life of a node is over (rule G4): a fence device said so and was checked, a person
- * confirmed it, or the node itself came back in another life. Void once a later OPEN lists that
- * life again.
- */
-struct proof {
-	enum proof_kind kind;
-	struct id incarnation;
-	uint64_t term;		/* the last term with that life as a member */
-	uint64_t index;
-	int64_t time_us;
-	char by[MODEL_NAME_MAX];
-};
-
 /* A node whose system is to be shut down: it takes no guests in this life any more, and gives its own away (policy/shutdown.h). */
 enum shutdown {
 	SHUTDOWN_NOT,
@@ -351,33 +323,6 @@ enum shutdown {
 TABLE_DECLARE(shutdown, enum shutdown);
 
 #define MODEL_VERSION_MAX 32
-
-/* What is known of a node's fence device, by its agent's metadata and by its answers. */
-enum fence_trust {
-	FENCE_UNTRIED,		/* never asked: it was set before level 5 */
-	FENCE_ANSWERS,
-	FENCE_SILENT,		/* it gave no good answer the last time; `off` may work all the same */
-	FENCE_UNFIT,		/* whatever it says proves nothing: it cuts storage only, or another node has its outlet */
-	FENCE_TRUST_MAX,
-	FENCE_TRUST_INVALID = -1
-};
-TABLE_DECLARE(fence_trust, enum fence_trust);
-
-struct fence_device_state {
-	uint64_t set;			/* ledger index at which the device was set; 0: before level 5 */
-	enum fence_trust trust;
-	int64_t asked_us;		/* ledger time; 0: never */
-	uint32_t off_s;			/* seconds that its `off` may take; 0: not known */
-	char why[MODEL_TEXT_MAX];	/* why it is SILENT or UNFIT, or why it could not fence last */
-	/* ledger time up to which an `off` whose end nobody has seen may still be on its way: no answer counts before */
-	int64_t unsettled_us;
-};
-
-struct fence_conf_param {
-	char key[MODEL_NAME_MAX];
-	/* may be a secret: never in an event, a reason or a reply */
-	char value[MODEL_PATH_MAX];
-};
 
 /* What a node's agent says of its guard (policy/guard.h). Since level 7. */
 struct guard_terms {
@@ -437,7 +382,8 @@ struct node {
 	struct guard_terms terms;
 	/* fencing */
 	char fence_agent[MODEL_NAME_MAX];	/* "": none */
-	VEC(struct fence_conf_param) fence_params;
+	conf_params fence_params;
+	struct node_fence fence;
 	bool fence_power_on;		/* switch it on again once proven off */
 	bool fence_wanted;		/* a person asked for it */
 	uint64_t fence_operation;	/* under way, 0: none */
@@ -659,6 +605,7 @@ struct model {
 	VEC(struct policy_version) policies;	/* the newest last: that one is in force */
 	struct rules *rules;		/* made of its text (model_take_rules); owned; NULL: none */
 	struct model_forced forced;
+	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
 	uint64_t index;			/* of the last entry applied */
 	uint64_t term;			/* of the last OPEN applied */
 	int64_t time_us;		/* ledger time: never falls */

@@ -259,6 +259,31 @@ static const struct field fence_param_rows[] = {
 };
 const struct record_type fence_param_record = RECORD(fence_conf_param, fence_param_rows);
 
+static const struct field device_rows[] = {
+	TEXT(1, fence_device, agent, ALWAYS),
+	ROW(2, U32, fence_device, level, ALWAYS),
+	LIST(3, fence_device, params, MODEL_PARAMS_MAX, fence_param_record, ALWAYS),
+	ROW(4, I64, fence_device, state.asked_us),
+	ROW(5, U32, fence_device, state.off_s),
+	ROW(6, U64, fence_device, state.set),
+	ENUM(7, fence_device, state.trust, FENCE_TRUST_MAX, fence_trust_text),
+	ROW(9, I64, fence_device, state.unsettled_us),
+	TEXT(8, fence_device, state.why),
+};
+static const struct record_type device_record = RECORD(fence_device, device_rows);
+
+static const struct field fencing_rows[] = {
+	ROW(1, I64, fencing, began_us, ALWAYS),
+	TEXT(2, fencing, by, ALWAYS),
+	ROW(3, I64, fencing, ended_us, ALWAYS),
+	TEXT(4, fencing, node, ALWAYS),
+	ENUM(5, fencing, proof, PROOF_KIND_MAX, proof_kind_text, ALWAYS),
+	ROW(6, U32, fencing, repeats, ALWAYS),
+	TEXT(7, fencing, text, ALWAYS),
+	TEXT(8, fencing, why, ALWAYS),
+};
+const struct record_type fencing_record = RECORD(fencing, fencing_rows);
+
 static const struct field node_rows[] = {
 	ROW(26, BOOL, node, arbiter, ALWAYS),
 	ROW(150, I64, node, away_until_us, .since = 5),
@@ -274,6 +299,13 @@ static const struct field node_rows[] = {
 	ROW(7, BOOL, node, drain, ALWAYS),
 	ROW(181, BOOL, node, drains_disks, .since = 6),
 	LIST(157, node, facts, FACTS_MAX, fact_record, .show = show_facts),
+	ROW(200, I64, node, fence.began_us, .since = 7),
+	ROW(201, U64, node, fence.cut, .since = 7),
+	ROW(202, U32, node, fence.delay_s, .since = 7),
+	LIST(203, node, fence.more, MODEL_DEVICES_MAX - 1, device_record, .since = 7),
+	ROW(204, U32, node, fence.patience_s, .since = 7),
+	ROW(205, U32, node, fence.retries, .since = 7),
+	TEXT(206, node, fence.why, .since = 7),
 	TEXT(18, node, fence_agent, ALWAYS),
 	ROW(22, U32, node, fence_attempts, ALWAYS),
 	ROW(21, U64, node, fence_operation, ALWAYS),
@@ -503,6 +535,7 @@ static const struct field model_rows[] = {
 	TEXT(12, model, disarmed.by),
 	ROW(10, U64, model, disarmed.index),
 	ROW(11, I64, model, disarmed.time_us),
+	LIST(250, model, fencings, MODEL_FENCINGS_MAX, fencing_record, .since = 7),
 	TEXT(8, model, forced.at),
 	ROW(6, U64, model, forced.index),
 	TEXT(9, model, forced.off),

@@ -3,62 +3,22 @@
 #include "show.h"
 
 #include "base/mem.h"
+#include "fence_levels.h"
+#include "pairs.h"
+#include "policy/text.h"
 #include "text.h"
 
 #include <string.h>
 
-#define SECRET_MAX      1024
-#define SECRET_FILE_MAX (1024 * 1024)
-
-/* The first line of a file: a secret that must not stand in a command line. */
-static int read_secret(struct cli *cli, const char *path, char ret[static SECRET_MAX])
-{
-	_cleanup_(buf_free) struct buf text = { 0 };
-	int rc = cli_read_file(cli, path, SECRET_FILE_MAX, &text);
-	size_t len = strcspn(buf_cstr(&text), "\n");
-
-	if (rc)
-		return rc;
-	if (!text.len || (!len && text.len > 1) || len >= SECRET_MAX)
-		return cli_error(cli, EXIT_USAGE, "fence set: %s: its first line is %s: write the value alone into that line", path,
-				 len ? "too long" : "empty");
-	snprintf(ret, SECRET_MAX, "%.*s", (int)len, text.data);
-	return 0;
-}
-
-/* "key=value" or "key=@FILE" into @params. */
-static int take_param(struct cli *cli, const char *arg, json_t *params)
-{
-	const char *eq = strchr(arg, '=');
-	char key[64], value[SECRET_MAX];
-	int ret = 0;
-
-	if (!eq || eq == arg || (size_t)(eq - arg) >= sizeof(key))
-		return cli_error(cli, EXIT_USAGE, "fence set: %s: KEY=VALUE or KEY=@FILE is wanted",
-				 arg);
-	snprintf(key, sizeof(key), "%.*s", (int)(eq - arg), arg);
-	if (eq[1] == '@')
-		ret = read_secret(cli, eq + 2, value);
-	else if ((size_t)snprintf(value, sizeof(value), "%s", eq + 1) >= sizeof(value))
-		ret = cli_error(cli, EXIT_USAGE, "fence set: %s: the value is too long", key);
-	if (ret == 0 && json_object_set_new(params, key, json_string(value)) < 0)
-		ret = cli_error(cli, EXIT_USAGE, "fence set: %s: not UTF-8: save its file as UTF-8", key);
-	return ret;
-}
-
 static int run_set(struct cli *cli)
 {
 	bool none = strcmp(cli->args[1], "none") == 0;
-	json_t *params = json_object(), *order;
+	json_t *params, *order;
 	char done[160];
-	int ret = 0;
+	int ret = pairs_take(cli, 2, &params);
 
-	for (int i = 2; i < cli->n_args && ret == 0; i++)
-		ret = take_param(cli, cli->args[i], params);
-	if (ret) {
-		json_decref(params);
+	if (ret)
 		return ret;
-	}
 	snprintf(done, sizeof(done), none ? "%s has no fence device now" : "%s has the fence device %s now",
 		 cli->args[0], cli->args[1]);
 	order = json_pack("{s:s, s:s, s:o, s:b}", "node", cli->args[0], "agent", none ? "" : cli->args[1], "params", params, "power_on",
@@ -68,25 +28,30 @@ static int run_set(struct cli *cli)
 	return cli_order(cli, METHOD_FENCE_SET, order, done);
 }
 
+static void add_device(struct text_table *t, const json_t *node, const json_t *dev)
+{
+	_cleanup_(buf_free) struct buf keys = { 0 };
+
+	pairs_join(&keys, json_object_get(dev, "params"));
+	text_cell(t, cli_str(node, "node"));
+	text_cell(t, *cli_str(dev, "agent") ? cli_str(dev, "agent") : "none");
+	text_cell(t, cli_str(dev, "trust"));
+	text_cell(t, cli_str(dev, "outlet"));
+	text_cell(t, cli_bool(node, "power_on") ? "yes" : "no");
+	text_cell(t, buf_cstr(&keys));
+}
+
 static void show_devices(struct cli *cli, const json_t *list)
 {
 	static const char *const headers[] = { "NODE", "AGENT", "STATE", "OUTLET", "THEN ON", "PARAMETERS", NULL };
 	struct text_table t = text_table(headers);
-	json_t *dev, *key;
-	size_t i, k;
+	json_t *node, *dev;
+	size_t i;
 
-	json_array_foreach(list, i, dev) {
-		_cleanup_(buf_free) struct buf keys = { 0 };
-
-		json_array_foreach(json_object_get(dev, "params"), k, key)
-			buf_printf(&keys, "%s%s", k ? " " : "",
-				   json_is_string(key) ? json_string_value(key) : "?");
-		text_cell(&t, cli_str(dev, "node"));
-		text_cell(&t, *cli_str(dev, "agent") ? cli_str(dev, "agent") : "none");
-		text_cell(&t, *cli_str(dev, "trust") ? cli_str(dev, "trust") : "-");
-		text_cell(&t, *cli_str(dev, "outlet") ? cli_str(dev, "outlet") : "-");
-		text_cell(&t, cli_bool(dev, "power_on") ? "yes" : "no");
-		text_cell(&t, buf_cstr(&keys));
+	json_array_foreach(list, i, node) {
+		add_device(&t, node, node);
+		for (size_t k = 1; (dev = json_array_get(json_object_get(node, "devices"), k)); k++)
+			add_device(&t, node, dev);
 	}
 	text_table_print(&t, cli->io->out);
 	text_table_free(&t);
@@ -107,24 +72,47 @@ static int run_list(struct cli *cli)
 	return ret;
 }
 
+/* For scripts: 0 means that the device answers as it should. */
+static int tell_test(struct cli *cli, const json_t *result, const char *number)
+{
+	int ret = strcmp(cli_str(result, "trust"), "answers") == 0 ? 0 : reply_exit_code(REPLY_FAILED);
+
+	if (cli_flag(cli, OPT_JSON))
+		return ret;
+	if (ret)
+		return cli_error(cli, ret, "fence test %s%s%s: %s", cli->args[0], *number ? ", device" : "", number, cli_str(result, "why"));
+	fprintf(cli->io->out, "%s: %s has asked its device%s: the power is %s\n", cli->args[0], cli_str(result, "asked_by"), number,
+		cli_str(result, "power"));
+	return 0;
+}
+
+static int test_further(struct cli *cli, int device, json_t *results)
+{
+	struct reply r;
+	int ret = cli_call(cli, METHOD_FENCE_TEST, json_pack("{s:s, s:i}", "node", cli->args[0], "device", device), &r);
+
+	if (ret == 0) {
+		json_array_append(results, r.result);
+		ret = tell_test(cli, r.result, SAY(" ", NUM(device)));
+	}
+	reply_clear(&r);
+	return ret;
+}
+
 static int run_test(struct cli *cli)
 {
+	json_auto_t *further = json_array();
 	struct reply r;
 	int ret = cli_call(cli, METHOD_FENCE_TEST, json_pack("{s:s}", "node", cli->args[0]), &r);
 
 	if (ret)
 		return ret;
-	/* For scripts: 0 means that this device could prove that its node is off. */
-	ret = strcmp(cli_str(r.result, "trust"), "answers") == 0 ? 0 : reply_exit_code(REPLY_FAILED);
-	if (cli_json(cli, &r)) {
-		reply_clear(&r);
-		return ret;
-	}
-	if (ret)
-		cli_error(cli, ret, "fence test %s: %s", cli->args[0], cli_str(r.result, "why"));
-	else
-		fprintf(cli->io->out, "%s: %s has asked its device: the power is %s\n", cli->args[0], cli_str(r.result, "asked_by"),
-			cli_str(r.result, "power"));
+	ret = tell_test(cli, r.result, cli_int(r.result, "devices") ? " 1" : "");
+	for (int i = 2; i <= cli_int(r.result, "devices") && i <= MODEL_DEVICES_MAX; i++)
+		ret = test_further(cli, i, further) ?: ret;
+	if (json_array_size(further))
+		json_object_set(r.result, "further", further);
+	cli_json(cli, &r);
 	reply_clear(&r);
 	return ret;
 }
@@ -134,5 +122,12 @@ const struct cli_verb cli_fence_verbs[] = {
 	{ "set", "NODE AGENT|pacemaker|none [KEY=VALUE|KEY=@FILE]...", 2, -1, OPT(POWER_ON) | OPT(FORCE),
 	  "how this node is switched off; @FILE: the value is its first line", run_set, 0 },
 	{ "test", "NODE", 1, 1, 0, "ask the device whether the node's power is on; nothing is switched", run_test, 0 },
+	{ "add", "NODE LEVEL|fabric AGENT [KEY=VALUE|KEY=@FILE]...", 3, -1, OPT(FORCE),
+	  "a further device; all of one level are needed together", fence_add, 0 },
+	{ "remove", "NODE DEVICE", 2, 2, 0, "remove a further device, by its number", fence_remove, 0 },
+	{ "show", "NODE", 1, 1, OPT(CURRENT), "its devices with their numbers and levels", fence_show, 0 },
+	{ "tune", "NODE KEY=VALUE...", 2, -1, 0, "retries=N, delay=TIME, patience=TIME", fence_tune, 0 },
+	{ "outlets", "AGENT [KEY=VALUE|KEY=@FILE]...", 1, -1, 0, "ask a device which outlets it has", fence_outlets, 0 },
+	{ "history", "[NODE]", 0, 1, OPT(CURRENT), "proofs and failures: who, why, how long", fence_history, 0 },
 	{ 0 }
 };

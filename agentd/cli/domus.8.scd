@@ -283,8 +283,20 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	devices has to pass the same test; it is refused if Pacemaker has none for the node. With any other _AGENT_, and after *node confirm-off*,
 	Domus tells Pacemaker of its proof (*stonith_admin --confirm*).
 
+*fence add* _NODE_ _LEVEL_|*fabric* _AGENT_ [_KEY_=_VALUE_|_KEY_=@_FILE_]... [*--force*], *fence remove* _NODE_ _DEVICE_, *fence show* _NODE_
+	Further devices of a node: a second power supply, or a power strip for when the board does not answer. See *domus-fencing*(7), also for the next three.
+
+*fence tune* _NODE_ [*retries=*_N_] [*delay=*_TIME_] [*patience=*_TIME_]
+	How often and when the node's devices are tried.
+
+*fence outlets* _AGENT_ [_KEY_=_VALUE_|_KEY_=@_FILE_]...
+	Asks a device which outlets it has, and what it calls them.
+
+*fence history* [_NODE_]
+	The last 100 proofs and failures: who, why, and how long it took.
+
 *fence test* _NODE_
-	Asks a node's device whether the power is on; nothing is switched. Exit status 0: the device answers, and could prove that the node is
+	Asks each of a node's devices whether the power is on; nothing is switched. Exit status 0: the device answers, and could prove that the node is
 	off. The nodes ask each device every hour by themselves, and every ten minutes while it does not answer.
 
 *fence list*
@@ -671,4 +683,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands
+*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-fencing*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands

@@ -193,6 +193,7 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 		if (!guard_is_awaited(engine_model(api->engine), n))
 			fence_alarm(api, &s, n, j);
 	api_guard_alarms(engine_model(api->engine), &s, j);
+	api_levels_alarms(engine_model(api->engine), j);
 	api_backup_alarms(api, j);
 	api_copies_alarms(engine_model(api->engine), j);
 	pool_alarms(engine_model(api->engine), j);

@@ -30,6 +30,28 @@ static int fence_param_add(void *ctx, const char *key, const char *value, struct
 	return 0;
 }
 
+bool api_take_params(struct call *call, struct command *c)
+{
+	struct err err = { 0 };
+
+	if (params_each(call->params.params, fence_param_add, c, &err) == 0)
+		return true;
+	command_free(c);
+	call_fail(call, REPLY_BAD_REQUEST, "%s", err.text);
+	return false;
+}
+
+void api_params_json(const conf_params *params, struct jsonw *j)
+{
+	const struct fence_conf_param *p;
+
+	jsonw_key(j, "params");
+	jsonw_array(j);
+	vec_each(p, params)
+		jsonw_str(j, p->key);
+	jsonw_array_end(j);
+}
+
 /* A device that is to be set, while it is asked. */
 struct setting {
 	struct api *api;
@@ -103,32 +125,21 @@ static void set_late(void *ctx, struct call *call)
 	set_or_refuse(setting_of(ctx, call), &a);
 }
 
-/* The device that @c sets, as a node would have it. The caller frees its parameters. */
-static struct node device_of(const struct node *n, const struct command *c)
-{
-	struct node device = { .id = n->id };
-	const struct fence_conf_param *p;
-
-	STRCPY(device.name, n->name);
-	STRCPY(device.fence_agent, c->name);
-	vec_each(p, &c->params)
-		vec_push(&device.fence_params, *p);
-	return device;
-}
-
 static void ask_then_set(struct api *api, struct call *call, const struct node *n,
 			 struct command *c)
 {
 	struct setting *s = mem_new(struct setting);
-	struct node device = device_of(n, c);
+	struct device_question q = {
+		n, { .params = c->params, .level = c->kind == CMD_FENCE_ADD ? c->level : 1 }
+	};
 	struct err err = { 0 };
 	int rc;
 
 	*s = (struct setting){ .api = api, .call = call, .c = *c };
 	vec_push(&api->settings, s);
 	call->abandon = abandon;
-	rc = engine_device_ask(api->engine, &device, set_answered, s, &err);
-	vec_free(&device.fence_params);
+	STRCPY(q.device.agent, c->name);
+	rc = engine_device_ask(api->engine, &q, set_answered, s, &err);
 	if (rc == 0) {
 		call_wait(call, DEVICE_MS, set_late);
 		return;
@@ -138,27 +149,34 @@ static void ask_then_set(struct api *api, struct call *call, const struct node *
 	call_fail(call, REPLY_REFUSED, "%s: %s", call->params.node, err.text);
 }
 
-void api_fence_set(void *ctx, struct call *call)
+static void take_device(struct api *api, struct call *call, enum command_kind kind)
 {
-	struct api *api = ctx;
 	const struct node *n = api_node(api, call);
-	struct err err = { 0 };
 	struct command c;
 
 	if (!n)
 		return;
-	c = api_command(api, call, CMD_NODE_FENCE_SET);
+	c = api_command(api, call, kind);
 	c.node = n->id;
 	c.power_on = call->params.power_on;
+	c.level = (uint32_t)call->params.level;
 	STRCPY(c.name, call->params.agent);
-	if (params_each(call->params.params, fence_param_add, &c, &err) < 0) {
-		command_free(&c);
-		call_fail(call, REPLY_BAD_REQUEST, "%s", err.text);
-	} else if (!c.name[0]) {
-		api_order(api, call, &c);
-	} else {
+	if (!api_take_params(call, &c))
+		return;
+	if (c.name[0])
 		ask_then_set(api, call, n, &c);
-	}
+	else
+		api_order(api, call, &c);
+}
+
+void api_fence_set(void *ctx, struct call *call)
+{
+	take_device(ctx, call, CMD_NODE_FENCE_SET);
+}
+
+void api_fence_add(void *ctx, struct call *call)
+{
+	take_device(ctx, call, CMD_FENCE_ADD);
 }
 
 /* ---- fence.test ---- */
@@ -167,6 +185,7 @@ static void tested(void *ctx, const struct device_answer *a)
 {
 	struct call *call = ctx;
 	struct api *api = call_ctx(call);
+	const struct node *n = model_node_named(engine_model(api->engine), call->params.node);
 	struct engine_status s;
 	struct jsonw *j;
 
@@ -175,6 +194,8 @@ static void tested(void *ctx, const struct device_answer *a)
 	j = call_result(call);
 	jsonw_object(j);
 	jsonw_kv_str(j, "asked_by", s.node_name);
+	if (n && n->fence.more.n)
+		jsonw_kv_u64(j, "devices", device_count(n));
 	jsonw_kv_str(j, "node", call->params.node);
 	jsonw_kv_u64(j, "off_s", a->off_s);
 	jsonw_kv_str(j, "power", a->trust != FENCE_ANSWERS ? NULL : a->off ? "off" : "on");
@@ -204,13 +225,11 @@ void api_fence_test(void *ctx, struct call *call)
 	struct api *api = ctx;
 	const struct node *n = api_node(api, call);
 	struct err err = { 0 };
+	struct device_question q = { .node = n };
 
-	if (!n)
+	if (!n || !api_device(call, n, &q.device))
 		return;
-	if (!n->fence_agent[0]) {
-		call_fail(call, REPLY_REFUSED,
-			  "%s: it has no fence device: see 'domus fence set --help'", n->name);
-	} else if (engine_device_ask(api->engine, n, tested, call, &err) < 0) {
+	if (engine_device_ask(api->engine, &q, tested, call, &err) < 0) {
 		call_fail(call, REPLY_REFUSED, "%s: %s", n->name, err.text);
 	} else {
 		call->abandon = test_abandon;
@@ -222,20 +241,18 @@ void api_fence_test(void *ctx, struct call *call)
 
 static void fence_json(const struct node *n, struct jsonw *j)
 {
-	const struct fence_conf_param *p;
+	const struct fence_device first = device_at(n, 0);
 	char outlet[MODEL_TEXT_MAX];
 
 	jsonw_object(j);
 	jsonw_kv_str(j, "agent", n->fence_agent[0] ? n->fence_agent : NULL);
 	jsonw_kv_i64(j, "asked_us", n->device.asked_us);
+	if (n->fence.more.n)
+		api_devices_json(n, j);
 	jsonw_kv_str(j, "node", n->name);
-	device_outlet(n, outlet);
+	device_outlet(&first, outlet);
 	jsonw_kv_str(j, "outlet", outlet);
-	jsonw_key(j, "params");
-	jsonw_array(j);
-	vec_each(p, &n->fence_params)
-		jsonw_str(j, p->key);
-	jsonw_array_end(j);
+	api_params_json(&n->fence_params, j);
 	jsonw_kv_bool(j, "power_on", n->fence_power_on);
 	jsonw_kv_str(j, "trust", n->fence_agent[0] ? fence_trust_text(n->device.trust) : NULL);
 	jsonw_kv_str(j, "why", n->device.why);

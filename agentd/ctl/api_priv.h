@@ -33,6 +33,15 @@ void api_member_wait(struct api *api, struct call *call, int r, const struct err
 /* What is under way of a client that has gone; NULL: of all. */
 void api_ledger_gone(struct api *api, const struct ipc_client *client);
 
+/* Adds the call's "params" to @c. False: the call is answered, and @c is freed. */
+bool api_take_params(struct call *call, struct command *c);
+/* The key "params" with their names, never their values. */
+void api_params_json(const conf_params *params, struct jsonw *j);
+/* api_levels.c. device: the one that the call names; false: the call is answered. */
+bool api_device(struct call *call, const struct node *n, struct fence_device *ret);
+void api_devices_json(const struct node *n, struct jsonw *j);
+void api_levels_alarms(const struct model *m, struct jsonw *j);
+
 /* Forgets all fence devices that are being asked before they are set. */
 void api_fence_gone(struct api *api);
 

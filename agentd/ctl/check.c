@@ -266,6 +266,7 @@ static void check_fence(const struct check_facts *f, findings *ret)
 		else if (n->id != f->status->node && f->fence_agent(f->ctx, n->fence_agent, &err) < 0)
 			finding_add(ret, &unusable, about, "its fence device cannot be used from %s: %s", f->status->node_name, err.text);
 	}
+	check_levels(f, ret);
 }
 
 /* While a cluster is being upgraded that is as it must be; it must not stay so. */

@@ -19,6 +19,7 @@ void finding_add(findings *ret, const struct advice *a, const char *about, const
 void check_programs(const struct check_facts *f, findings *ret);
 
 /* api_guard.c */
+void check_levels(const struct check_facts *f, findings *ret);
 void check_guard(const struct check_facts *f, findings *ret);
 
 /* check_ring.c */

@@ -207,7 +207,7 @@ bool engine_may_leave(struct engine *e);
 void engine_node_down(struct engine *e);
 
 /* As exec_device_ask and exec_device_cancel. */
-int engine_device_ask(struct engine *e, const struct node *n, device_answer_fn *done, void *ctx, struct err *ret_err);
+int engine_device_ask(struct engine *e, const struct device_question *q, device_answer_fn *done, void *ctx, struct err *ret_err);
 void engine_device_cancel(struct engine *e, const void *ctx);
 
 /* Whether this node sees the place of a pool that is to be made: storage_look and storage_look_cancel of its storage. */

@@ -31,7 +31,7 @@ struct half {
 	struct ledger_half of;		/* node 0: none */
 	struct mono not_before;		/* of the next try */
 	uint32_t failed;
-	struct fence_job *job;		/* under way */
+	struct levels *job;		/* under way */
 	struct env_timer *again;
 	char why[ERR_TEXT_MAX];		/* what the last try said, or "" */
 };

@@ -3,7 +3,7 @@
  * of the model: without the other one nothing can be committed before the proof. */
 #include "engine/engine_priv.h"
 
-#include "fence/device.h"
+#include "fence/levels.h"
 #include "policy/device.h"
 #include "policy/ha.h"
 
@@ -45,12 +45,13 @@ static void note_no_proof(struct engine *e, const char *why)
 	wait_before_next(e, ha_fence_retry_us(++h->failed));
 }
 
-static void on_fenced(void *ctx, const struct err *err)
+static void on_fenced(void *ctx, const struct err *err, uint32_t level)
 {
 	struct engine *e = ctx;
 	struct half *h = &e->half;
 	ledger_effects out = { 0 };
 
+	(void)level;
 	h->job = NULL;
 	if (err->code) {
 		if (err->code == -ETIMEDOUT)
@@ -80,26 +81,23 @@ static const char *why_not(const struct engine *e, const struct node *other)
 static void fence(struct engine *e, const struct node *other)
 {
 	const char *why = why_not(e, other);
-	struct fence_request request;
-	struct err err = { 0 };
+	struct fence_plan plan;
 
 	if (why) {
 		note_no_proof(e, why);
 		return;
 	}
 	engine_log(e, 5, "%s is away, and neither has the majority: it is being fenced", other->name);
-	exec_fence_request(other, &request);
-	request.in_ring = e->half.of.on_ring;	/* the model is from before the cut */
-	e->half.job = fence_start(&e->parts.env, &e->parts.fence, &request, on_fenced, e, &err);
-	if (!e->half.job)
-		note_no_proof(e, err.text);
+	plan = exec_fence_plan(other, false);	/* two halves could cut each other from the storage */
+	plan.devices.v[0].in_ring = e->half.of.on_ring;	/* for Pacemaker; the model is from before the cut */
+	e->half.job = levels_start(&e->parts.env, &e->parts.fence, &plan, on_fenced, e);
 }
 
 void half_stop(struct engine *e)
 {
 	if (e->half.job) {
 		let_off_end(e);
-		fence_cancel(e->half.job);
+		levels_cancel(e->half.job);
 	}
 	env_cancel(&e->parts.env, &e->half.again);
 	e->half = (struct half){ 0 };

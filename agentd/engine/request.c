@@ -393,9 +393,9 @@ void engine_node_down(struct engine *e)
 	exec_node_down(e->exec);
 }
 
-int engine_device_ask(struct engine *e, const struct node *n, device_answer_fn *done, void *ctx, struct err *ret_err)
+int engine_device_ask(struct engine *e, const struct device_question *q, device_answer_fn *done, void *ctx, struct err *ret_err)
 {
-	return exec_device_ask(e->exec, n, done, ctx, ret_err);
+	return exec_device_ask(e->exec, q, done, ctx, ret_err);
 }
 
 void engine_device_cancel(struct engine *e, const void *ctx)

@@ -61,14 +61,16 @@ static void judge(const struct asking *a, const struct fence_finding *found,
 
 	*ret = (struct device_answer){ .trust = trusts[found->verdict],
 				       .off = found->off,
+				       .outlets = found->outlets,
 				       .off_s = found->off_s };
 	STRCPY(ret->why, found->why);
-	if (ret->trust == FENCE_UNFIT)
+	if (ret->trust == FENCE_UNFIT || a->request.lists)
 		return;
 	if (other) {
 		ret->trust = FENCE_UNFIT;
 		STRCPY(ret->why, SAY("it switches the same outlet as the device of ", other->name));
-	} else if (ret->trust == FENCE_ANSWERS && found->off && n && node_in_ring(n)) {
+	} else if (ret->trust == FENCE_ANSWERS && found->off && !a->request.fabric && n &&
+		   node_in_ring(n)) {
 		ret->trust = FENCE_UNFIT;
 		ret->denies_ring = true;
 		STRCPY(ret->why, SAY("the device says that ", n->name, " is off, but ", n->name,
@@ -87,16 +89,17 @@ static void tried(void *ctx, const struct fence_finding *found)
 	end.done(end.ctx, &answer);
 }
 
-int exec_device_ask(struct exec *x, const struct node *n, device_answer_fn *done, void *ctx,
-		    struct err *ret_err)
+int exec_device_ask(struct exec *x, const struct device_question *q, device_answer_fn *done,
+		    void *ctx, struct err *ret_err)
 {
 	struct asking *a = mem_new(struct asking);
 
 	a->x = x;
-	a->node = n->id;
+	a->node = q->node ? q->node->id : 0;
 	a->done = done;
 	a->ctx = ctx;
-	exec_fence_request(n, &a->request);
+	exec_fence_request(q->node, &q->device, &a->request);
+	a->request.lists = !q->node;
 	a->request.timeout_us = CALL_US;
 	vec_push(&x->askings, a);
 	a->trial = fence_try(&x->conf.fence, &a->request, tried, a, ret_err);
@@ -130,12 +133,12 @@ static bool is_mine_to_ask(const struct exec *x, const struct node *of, int64_t 
 		     : of->id == x->node;
 }
 
-static bool is_due(const struct node *n, int64_t now)
+static bool is_due(const struct node *n, size_t i, int64_t now)
 {
-	int64_t wait = n->device.trust == FENCE_SILENT ? SILENT_US : AGAIN_US;
+	const struct fence_device_state s = device_at(n, i).state;
+	int64_t wait = s.trust == FENCE_SILENT ? SILENT_US : AGAIN_US;
 
-	return n->fence_agent[0] && !n->fence_operation &&
-	       (n->device.trust == FENCE_UNTRIED || now - n->device.asked_us >= wait);
+	return !n->fence_operation && (s.trust == FENCE_UNTRIED || now - s.asked_us >= wait);
 }
 
 static void look(void *ctx);
@@ -150,7 +153,7 @@ static void answered(void *ctx, const struct device_answer *answer)
 	bool again =
 		n && x->device_asked.denied && id_equal(&x->device_asked.life, &n->incarnation);
 
-	if (!n || n->device.set != x->device_asked.set)
+	if (!n || device_find(n, x->device_asked.set) < 0)
 		return;
 	/* The node may have lost its power a moment ago, and the ring not know yet: only the second such answer about one life counts. */
 	x->device_asked.life = n->incarnation;
@@ -158,45 +161,45 @@ static void answered(void *ctx, const struct device_answer *answer)
 	if (x->device_asked.denied)
 		return;
 	c.node = n->id;
-	c.epoch = n->device.set;
+	c.epoch = x->device_asked.set;
 	STRCPY(c.text, answer->why);
 	x->conf.events->report(x->conf.ctx, &c);
 	env_timer(&x->conf.env, &x->device_timer, NEXT_US, look, x);
 }
 
-static void ask(struct exec *x, const struct node *n)
+static int ask(struct exec *x, const struct node *n, size_t i)
 {
-	if (x->device_asked.node != n->id || x->device_asked.set != n->device.set)
+	const struct device_question q = { n, device_at(n, i) };
+
+	if (x->device_asked.node != n->id || x->device_asked.set != q.device.state.set)
 		x->device_asked.denied = false;
 	x->device_asked.node = n->id;
-	x->device_asked.set = n->device.set;
-	exec_device_ask(x, n, answered, x, NULL);
+	x->device_asked.set = q.device.state.set;
+	return exec_device_ask(x, &q, answered, x, NULL);
 }
 
-static const struct node *next_due(const struct exec *x, int64_t now)
+static void ask_next(struct exec *x, int64_t now)
 {
-	const struct node *asked = model_node(x->conf.model, x->device_asked.node), *n;
+	const struct node *n = model_node(x->conf.model, x->device_asked.node);
+	int last = n ? device_find(n, x->device_asked.set) : -1;
 	struct map_iter it = { 0 };
 
-	if (asked && x->device_asked.denied && node_in_ring(asked))
-		return asked;
+	if (last >= 0 && x->device_asked.denied && node_in_ring(n) && ask(x, n, (size_t)last) == 0)
+		return;
 	while ((n = map_next(x->conf.model->nodes, &it)))
-		if (is_due(n, now) && is_mine_to_ask(x, n, now))
-			return n;
-	return NULL;
+		for (size_t i = 0; i < device_count(n); i++)
+			if (is_due(n, i, now) && is_mine_to_ask(x, n, now) && ask(x, n, i) == 0)
+				return;
 }
 
 static void look(void *ctx)
 {
 	struct exec *x = ctx;
-	const struct node *n;
 
 	env_timer(&x->conf.env, &x->device_timer, LOOK_US, look, x);
 	if (x->conf.model->level < 5 || x->askings.n || !exec_may_run(x))
 		return;
-	n = next_due(x, x->conf.events->ledger_us(x->conf.ctx));
-	if (n)
-		ask(x, n);
+	ask_next(x, x->conf.events->ledger_us(x->conf.ctx));
 }
 
 /* Those that were set before level 5 are asked as soon as it is there: they may prove nothing. */

@@ -59,8 +59,7 @@ static void job_free(void *p)
 	struct job *j = p;
 
 	env_cancel(&j->x->conf.env, &j->timer);
-	if (j->fence)
-		fence_cancel(j->fence);
+	levels_cancel(j->fence);
 	spec_free(j->spec);
 	spec_free(j->from);
 	job_forget_paths(j);
@@ -77,7 +76,7 @@ static void job_drop(struct job *j)
 	map_remove_u64(j->x->jobs, j->op.id);
 	j->dropped = true;
 	if (j->fence) {
-		fence_cancel(TAKE_PTR(j->fence));
+		levels_cancel(TAKE_PTR(j->fence));
 		j->busy = false;
 	}
 	if (j->keeper)
@@ -130,7 +129,8 @@ void job_step(struct job *j)
 		return;
 	if ((backup_gives_way(j->x, j->op.guest) || local_is_frozen(j->x, j->op.guest)) && j->op.kind != OP_KILL)
 		return;
-	steps[j->op.kind](j);
+	if (!unfence_holds(j))
+		steps[j->op.kind](j);
 }
 
 void job_step_guest(struct exec *x, const char *guest)
@@ -343,6 +343,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	devices_confirm(x);
 	marks_follow(x);
 	x->synced = true;
+	unfence_follow(x);
 }
 
 void exec_gate_closed(struct exec *x)
@@ -351,6 +352,7 @@ void exec_gate_closed(struct exec *x)
 	struct job *j;
 
 	lives_forget(x);
+	unfence_stop(x);
 	while ((j = map_next(x->jobs, &it))) {
 		if (j->op.kind != OP_FENCE || j->done)
 			continue;
@@ -410,6 +412,7 @@ void exec_free(struct exec *x)
 	env_cancel(&x->conf.env, &x->offers_timer);
 	space_free(x);
 	devices_free(x);
+	unfence_stop(x);
 	node_down_free(x);
 	watch_free(x);
 	vec_free(&x->keys);

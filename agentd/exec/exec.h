@@ -8,7 +8,7 @@
 
 #include "base/env.h"
 #include "base/err.h"
-#include "fence/device.h"
+#include "fence/levels.h"
 #include "hypervisor/driver.h"
 #include "policy/command.h"
 #include "policy/device.h"
@@ -65,8 +65,8 @@ void exec_adopt(struct exec *x);
  */
 void exec_sync(struct exec *x, uint32_t node);
 
-/* What is to be asked of @victim's fence device, which it has. */
-void exec_fence_request(const struct node *victim, struct fence_request *ret);
+/* The levels of @victim that can prove something; with @fabric its fabric devices too. For levels_start. */
+struct fence_plan exec_fence_plan(const struct node *victim, bool fabric);
 
 /*
  * This node is to be switched off, and the majority cannot be reached: asks all guests that run here to power off, and ends those that
@@ -75,10 +75,10 @@ void exec_fence_request(const struct node *victim, struct fence_request *ret);
 void exec_node_down(struct exec *x);
 
 /*
- * Asks the device that @n names, which need not be the one in the model; switches nothing. 0, and @done once, later; or a negative
+ * Asks the device that @q names, which need not be the one in the model; switches nothing. 0, and @done once, later; or a negative
  * errno with a sentence, and never. Within a minute. cancel: forgets all with @ctx.
  */
-int exec_device_ask(struct exec *x, const struct node *n, device_answer_fn *done, void *ctx, struct err *ret_err);
+int exec_device_ask(struct exec *x, const struct device_question *q, device_answer_fn *done, void *ctx, struct err *ret_err);
 void exec_device_cancel(struct exec *x, const void *ctx);
 
 /* The gate has closed: what must not go on without it (fence agents) is ended, and begun anew if it is still ordered later. */

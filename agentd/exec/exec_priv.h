@@ -57,7 +57,8 @@ struct job {
 	VEC(char *) paths;		/* of the volumes mapped so far */
 	tickets tickets;
 	struct env_timer *timer;
-	struct fence_job *fence;
+	struct levels *fence;
+	uint32_t level;			/* of a fence: the one that gave the proof */
 	/* of a migration's target, about the volume after the first @parts: */
 	enum { SPARE_UNSEEN, SPARE_FREE, SPARE_CLAIMED } spare;
 	struct keeper *keeper;		/* moves saved memory from or to @places[0]; then it is @copied */
@@ -115,6 +116,13 @@ struct exec {
 		bool denied;		/* it said that a node in the ring is off, in this life: */
 		struct id life;
 	} device_asked;			/* the last one that was asked because its hour had come */
+	struct {
+		uint64_t cut;		/* of this node's record; the rest is about that one */
+		uint64_t after, at;	/* by their `set`: the last device that is on, and the one of @job */
+		struct fence_job *job;
+		struct env_timer *again;
+		char failure[ERR_TEXT_MAX];
+	} unfence;
 	bool down;			/* exec_node_down was called, and the cluster does not know it yet */
 	struct env_timer *down_timer;
 	struct map *taken_down;		/* guest -> uint64_t *: epoch of a process that ended by that */
@@ -189,6 +197,14 @@ bool node_down_took_before(const struct exec *x, const char *guest, uint64_t epo
 enum end_cause node_down_cause(const struct exec *x);
 void node_down_follow(struct exec *x);		/* the majority can be reached: it hears that this node is shut down */
 void node_down_free(struct exec *x);
+
+/* unfence.c */
+void unfence_follow(struct exec *x);
+void unfence_stop(struct exec *x);
+bool unfence_holds(struct job *j);		/* the job has to wait; after a failed unfencing it fails instead */
+
+/* op_other.c; @victim may be NULL */
+void exec_fence_request(const struct node *victim, const struct fence_device *d, struct fence_request *ret);
 
 /* devices.c */
 /* Tells Pacemaker of new proofs that are not its own. */

@@ -3,12 +3,14 @@
 #include "exec_priv.h"
 
 #include "policy/device.h"
+#include "policy/text.h"
 
-static void fenced(void *ctx, const struct err *err)
+static void fenced(void *ctx, const struct err *err, uint32_t level)
 {
 	struct job *j = ctx;
 
 	j->fence = NULL;
+	j->level = level;
 	if (err->code == -EINPROGRESS) {	/* Pacemaker is asked once more, when the node has left the ring */
 		j->asked = false;
 		j->tried = true;
@@ -21,17 +23,19 @@ static void fenced(void *ctx, const struct err *err)
 
 #define FENCE_CALL_US (20 * US_PER_S)	/* one call of an agent: off, or status */
 
-void exec_fence_request(const struct node *victim, struct fence_request *ret)
+void exec_fence_request(const struct node *victim, const struct fence_device *d, struct fence_request *ret)
 {
 	const struct fence_conf_param *p;
 
-	int64_t off_us = device_off_us(victim);
-
-	*ret = (struct fence_request){ .timeout_us = off_us ? off_us : FENCE_CALL_US, .power_on_after = victim->fence_power_on };
-	STRCPY(ret->agent, victim->fence_agent);
-	STRCPY(ret->node, victim->name);
-	ret->in_ring = node_in_ring(victim);
-	vec_each(p, &victim->fence_params) {
+	*ret = (struct fence_request){ .timeout_us = d->state.off_s ? d->state.off_s * US_PER_S : FENCE_CALL_US, .level = d->level,
+				       .fabric = d->level == LEVEL_FABRIC };
+	STRCPY(ret->agent, d->agent);
+	if (victim) {
+		STRCPY(ret->node, victim->name);
+		ret->in_ring = node_in_ring(victim);
+		ret->power_on_after = victim->fence_power_on;
+	}
+	vec_each(p, &d->params) {
 		struct fence_param *to;
 
 		if (ret->n_params == FENCE_PARAMS_MAX)
@@ -42,11 +46,28 @@ void exec_fence_request(const struct node *victim, struct fence_request *ret)
 	}
 }
 
+struct fence_plan exec_fence_plan(const struct node *victim, bool fabric)
+{
+	struct fence_plan plan = { .retries = victim->fence.retries, .patience_us = device_patience_us(victim) };
+
+	for (uint32_t level = LEVEL_FABRIC; level <= MODEL_LEVELS_MAX; level++) {
+		bool used = level == LEVEL_FABRIC ? fabric : device_level_proves(victim, level);
+
+		for (size_t i = 0; used && i < device_count(victim); i++) {
+			const struct fence_device d = device_at(victim, i);
+
+			if (d.level == level && d.state.trust != FENCE_UNFIT)
+				exec_fence_request(victim, &d, vec_add(&plan.devices));
+		}
+	}
+	return plan;
+}
+
 void fence_job_end(struct job *j)
 {
 	const struct node *victim = model_node(j->x->conf.model, j->op.victim);
 
-	fence_cancel(TAKE_PTR(j->fence));
+	levels_cancel(TAKE_PTR(j->fence));
 	if (victim)
 		j->until = mono_add(env_now(&j->x->conf.env), device_settle_us(victim));
 }
@@ -54,11 +75,10 @@ void fence_job_end(struct job *j)
 void step_fence(struct job *j)
 {
 	const struct node *victim = model_node(j->x->conf.model, j->op.victim);
-	struct fence_request request;
-	struct err err;
+	struct fence_plan plan;
 
 	if (j->asked && !j->fence) {
-		job_report(j, "");
+		job_report(j, j->level && victim && victim->fence.more.n ? SAY("level ", NUM(j->level)) : "");
 		return;
 	}
 	if (!exec_may_run(j->x) || j->fence)
@@ -72,11 +92,7 @@ void step_fence(struct job *j)
 		job_report(j, "");
 		return;
 	}
-	exec_fence_request(victim, &request);
-	j->fence = fence_start(&j->x->conf.env, &j->x->conf.fence, &request, fenced, j, &err);
-	j->asked = j->busy = j->fence != NULL;
-	if (!j->fence) {
-		job_fail(j, err.text);
-		job_report(j, "");
-	}
+	plan = exec_fence_plan(victim, true);
+	j->fence = levels_start(&j->x->conf.env, &j->x->conf.fence, &plan, fenced, j);
+	j->asked = j->busy = true;
 }

@@ -9,3 +9,5 @@ test_exec_volumes.may := arena
 test_exec_devices.may := arena
 test_place.may := arena
 test_marks.may := arena
+exec.units += levels
+test_levels.may := arena

@@ -14,7 +14,7 @@
 
 #define STATUS_DONE 0
 
-enum phase { PHASE_OFF, PHASE_STATUS, PHASE_MAX };
+enum phase { PHASE_OFF, PHASE_STATUS, PHASE_ON, PHASE_STATUS_ON, PHASE_MAX };
 
 struct fence_job {
 	struct env env;
@@ -32,6 +32,8 @@ static const struct {
 } phases[PHASE_MAX] = {
 	[PHASE_OFF] = { "off", STATUS_DONE },
 	[PHASE_STATUS] = { "status", FENCE_STATUS_OFF },
+	[PHASE_ON] = { "on", STATUS_DONE },
+	[PHASE_STATUS_ON] = { "status", FENCE_STATUS_ON },
 };
 
 static bool consists_of(const char *text, const char *set)
@@ -88,18 +90,24 @@ int fence_request_check(const struct fence_request *r, struct err *ret_err)
 	return 0;
 }
 
-static int call(const struct fence_job *job, const char *action, fence_called_fn *done, void *ctx,
-		struct err *ret_err)
+static int call(const struct fence_runner *runner, const struct fence_request *r,
+		const char *action, fence_called_fn *done, void *ctx, struct err *ret_err)
 {
 	const struct fence_call c = {
-		.agent = job->request.agent,
+		.agent = r->agent,
 		.action = action,
-		.params = job->request.params,
-		.n_params = job->request.n_params,
-		.timeout_us = job->request.timeout_us,
+		.params = r->params,
+		.n_params = r->n_params,
+		.timeout_us = r->timeout_us,
 	};
 
-	return job->runner.ops->call(job->runner.runner, &c, done, ctx, ret_err);
+	return runner->ops->call(runner->runner, &c, done, ctx, ret_err);
+}
+
+void fence_power_on(const struct fence_runner *runner, const struct fence_request *request)
+{
+	if (request->power_on_after && !request->fabric && !is_pacemaker(request))
+		call(runner, request, "on", NULL, NULL, NULL);
 }
 
 /* The proof goes first: a guest waits for it, while nobody waits for the switching on. */
@@ -111,8 +119,8 @@ static void finish(struct fence_job *job, const struct err *err)
 	explicit_bzero(&job->request, sizeof(job->request));
 	mem_freep(&job);
 	end.done(end.ctx, err);
-	if (err->code == 0 && end.request.power_on_after && !is_pacemaker(&end.request))
-		call(&end, "on", NULL, NULL, NULL);
+	if (err->code == 0)
+		fence_power_on(&end.runner, &end.request);
 	explicit_bzero(&end.request, sizeof(end.request));
 }
 
@@ -126,7 +134,7 @@ static void called(void *ctx, int exit_status, const char *why)
 	int r;
 
 	if (exit_status == phases[job->phase].expected) {
-		if (++job->phase == PHASE_MAX) {
+		if (job->phase == PHASE_STATUS || ++job->phase == PHASE_MAX) {
 			finish(job, &err);
 			return;
 		}
@@ -212,13 +220,16 @@ static int next(struct fence_job *job, struct err *ret_err)
 	env_timer(&job->env, &job->deadline, job->request.timeout_us + DYING_US, too_late, job);
 	if (is_pacemaker(&job->request))
 		return run_tool(job, ask_action, action_known, ret_err);
-	return call(job, phases[job->phase].action, called, job, ret_err);
+	return call(&job->runner, &job->request, phases[job->phase].action, called, job, ret_err);
 }
 
 struct fence_job *fence_start(const struct env *env, const struct fence_runner *runner,
 			      const struct fence_request *request, fence_done_fn *done, void *ctx,
 			      struct err *ret_err)
 {
+	static const enum phase first[] = { [FENCE_AIM_OFF] = PHASE_OFF,
+					    [FENCE_AIM_CHECK] = PHASE_STATUS,
+					    [FENCE_AIM_ON] = PHASE_ON };
 	struct fence_job *job;
 
 	if (fence_request_check(request, ret_err) < 0)
@@ -227,6 +238,7 @@ struct fence_job *fence_start(const struct env *env, const struct fence_runner *
 	job->env = *env;
 	job->runner = *runner;
 	job->request = *request;
+	job->phase = first[request->aim];
 	job->done = done;
 	job->ctx = ctx;
 	if (next(job, ret_err) < 0) {

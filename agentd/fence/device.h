@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Runs one fence device once and reports what it proves. Levels, retries and which device is next
- * are policy's. */
+ * Runs one fence device once and reports what it proves. Levels and retries are in levels.h. */
 #ifndef DOMUS_FENCE_DEVICE_H
 #define DOMUS_FENCE_DEVICE_H
 
@@ -67,12 +66,22 @@ struct fence_runner {
 /* -EINVAL, and a sentence: fence_start would refuse this parameter. */
 int fence_param_check(const char *key, const char *value, struct err *ret_err);
 
+enum fence_aim {
+	FENCE_AIM_OFF,
+	FENCE_AIM_CHECK, /* only the status, which must be "off" */
+	FENCE_AIM_ON,    /* unfencing: on, and the status must be "on" */
+};
+
 /* What is to be done to one node. Copied. */
 struct fence_request {
 	char agent[FENCE_NAME_MAX];
 	struct fence_param params[FENCE_PARAMS_MAX];
 	size_t n_params;
 	char node[FENCE_NAME_MAX];
+	enum fence_aim aim;
+	uint32_t level; /* from 1; 0 with @fabric */
+	bool lists; /* a trial only asks for the outlets */
+	bool fabric; /* the device is meant to cut storage only */
 	bool in_ring;        /* the node is, as the job begins */
 	int64_t timeout_us;  /* for each call of the agent */
 	bool power_on_after; /* switch it on again once it was proven off */
@@ -105,5 +114,7 @@ struct fence_job *fence_start(const struct env *env, const struct fence_runner *
 			      const struct fence_request *request, fence_done_fn *done, void *ctx,
 			      struct err *ret_err);
 void fence_cancel(struct fence_job *job);
+/* Calls `on`, if the request wants that, and does not wait for it. */
+void fence_power_on(const struct fence_runner *runner, const struct fence_request *request);
 
 #endif

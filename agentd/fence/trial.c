@@ -191,7 +191,10 @@ static void on_metadata(void *ctx, int exit_status, const char *text)
 		conclude(t, FENCE_VERDICT_SILENT, "it cannot be run", text);
 	} else if (fence_metadata_in(text, strlen(text), &t->metadata, &err) < 0) {
 		conclude(t, FENCE_VERDICT_SILENT, err.text, "");
-	} else if (t->metadata.cuts_storage) {
+	} else if (t->request.fabric && !t->metadata.cuts_storage) {
+		conclude(t, FENCE_VERDICT_UNFIT, "it is no fabric agent",
+			 "give it a level from 1 to 9");
+	} else if (t->metadata.cuts_storage && !t->request.fabric) {
 		conclude(t, FENCE_VERDICT_UNFIT,
 			 "it cuts a node from its storage or network, and the node runs on",
 			 "take an agent that switches the power");
@@ -251,10 +254,24 @@ static void on_listed(void *ctx, int exit_status, const char *text)
 		go_on(t, "query", argv, on_resources);
 }
 
+static void on_outlets(void *ctx, int exit_status, const char *text)
+{
+	struct fence_trial *t = ctx;
+
+	if (exit_status) {
+		conclude(t, FENCE_VERDICT_SILENT, "its device lists no outlets", text);
+		return;
+	}
+	t->finding.outlets = text;
+	finish(t);
+}
+
 static int begin(struct fence_trial *t, struct err *ret_err)
 {
 	const char *const argv[] = { FENCE_STONITH_ADMIN, "--list", t->request.node, NULL };
 
+	if (t->request.lists)
+		return ask(t, "list", NULL, on_outlets, ret_err);
 	t->of_pacemaker = !strcmp(t->request.agent, FENCE_PACEMAKER);
 	if (t->of_pacemaker)
 		return ask(t, "list", argv, on_listed, ret_err);

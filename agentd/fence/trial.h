@@ -13,8 +13,9 @@ enum fence_verdict {
 
 struct fence_finding {
 	enum fence_verdict verdict;
-	bool off;       /* of ANSWERS: the device says that the node is off */
-	uint32_t off_s; /* seconds that `off` may take, and `status` after it; 0: not known */
+	bool off;            /* of ANSWERS: the device says that the node is off */
+	uint32_t off_s;      /* seconds that `off` may take, and `status` after it; 0: not known */
+	const char *outlets; /* of a request that lists: what `list` has printed */
 	char why[ERR_TEXT_MAX]; /* unless ANSWERS: a sentence */
 };
 

@@ -3,6 +3,7 @@
 #include "import_priv.h"
 
 #include "hypervisor/spec.h"
+#include "policy/model.h"
 
 /* Agents have many names for secrets, so only these parameters show their values. */
 static const char harmless[] = "ip ipaddr ipport login username port plug lanplus cipher privlvl "
@@ -48,6 +49,20 @@ static void add_hosts(struct import *im, const char *text, const char *between, 
 	}
 }
 
+static void keep_outlets(struct import *im, const char *key, const char *outlets, const char *words)
+{
+	_cleanup_(mem_freep) char *copy = mem_strdup(outlets);
+	const char *list[MODEL_DEVICES_MAX + 2] = { 0 };
+	char *rest = copy, *outlet;
+
+	/* One more than a node can have is enough to refuse the level. */
+	for (int i = 0; i <= MODEL_DEVICES_MAX && (outlet = strsep(&rest, ",")); i++)
+		list[i] = *outlet ? report_text(im, "%s plug=%s", words,
+						report_shell_word(im, outlet))
+				  : words;
+	map_put(im->outlets, key, mem_dup(list, sizeof(list)));
+}
+
 static void assign(struct import *im, xmlNode *device, const char *host, const char *outlet,
 		   const char *words)
 {
@@ -57,6 +72,7 @@ static void assign(struct import *im, xmlNode *device, const char *host, const c
 		report_difference(im, device, "the device fences %s, which is no node", host);
 		return;
 	}
+	keep_outlets(im, report_text(im, "%s %s", n->name, xml_attr(device, "id")), outlet, words);
 	n->devices += strchr(outlet, ',') ? 2 : 1;
 	n->fence = *outlet ? report_text(im, "%s plug=%s", words, report_shell_word(im, outlet))
 			   : words;
@@ -117,14 +133,15 @@ void fences_finish(struct import *im)
 	for (XML_EACH(e, xml_child(im->conf, "nodes"), "node")) {
 		const struct import_node *n = nodes_find(im, xml_attr(e, "uname"));
 
-		if (!n)
+		if (!n || topology_import(im, n, xml_attr(e, "uname")))
 			continue;
 		if (n->devices == 1)
 			report_command(im, "fence set %s %s", n->name, n->fence);
 		else if (n->devices)
-			report_difference(im, e,
-					  "the node has several fence devices or outlets, and "
-					  "Domus takes one: set a device that cuts all power");
+			report_difference(
+				im, e,
+				"the node has several fence devices or outlets, and "
+				"no level says which belong together: see domus fence add");
 		else
 			report_difference(im, e,
 					  "the node gets no fence device: see domus fence set");

@@ -23,6 +23,7 @@ static void import_free(struct import *im)
 	buf_free(&im->rules);
 	map_free(im->ids);
 	map_free(im->disks);
+	map_free(im->outlets);
 	json_decref(im->commands);
 	json_decref(im->differences);
 	json_decref(im->said);
@@ -118,6 +119,7 @@ static int translate(xmlNode *root, json_t **ret, struct err *ret_err)
 	_cleanup_(import_free) struct import im = {
 		.conf = xml_is(root, "cib") ? xml_child(root, "configuration") : root,
 		.ids = map_new(NULL),
+		.outlets = map_new(free),
 		.disks = map_new(NULL),
 		.commands = json_array(),
 		.differences = json_array(),

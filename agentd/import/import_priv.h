@@ -35,6 +35,8 @@ struct import {
 	xmlNode *conf;
 	struct map *ids;   /* of xmlNode */
 	struct map *disks; /* by path: a primitive that uses the disk */
+	struct map
+		*outlets; /* by "node device": agent and parameters for each outlet, up to a NULL */
 	size_t steps;
 	bool counts_utilization;
 	VEC(struct import_guest) guests;
@@ -96,6 +98,8 @@ void nodes_import(struct import *im);
 struct import_node *nodes_find(struct import *im, const char *name);
 bool nodes_have_fact(struct import *im, const char *name);
 void fences_add(struct import *im, xmlNode *primitive);
+/* Writes the commands for the node's fencing levels. False: it has none that Domus can take. */
+bool topology_import(struct import *im, const struct import_node *n, const char *uname);
 void fences_finish(struct import *im);
 
 void resources_import(struct import *im, xmlNode *parent);

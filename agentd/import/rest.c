@@ -14,7 +14,8 @@ static const struct {
 } reasons[] = {
 	{ "op", "Domus watches guests and devices itself, with its own timeouts" },
 	{ "tag", "no translated constraint uses the tag" },
-	{ "fencing-level", "Domus has one fence device for each node" },
+	{ "fencing-level", "Domus takes a level that names one node, and only translated devices "
+			   "that no earlier level has" },
 	{ "alert", "Domus calls no alert agents: see domus events --follow" },
 	{ "bundle", "Domus runs only guests" },
 	{ "stonith-enabled", "Domus always waits for the proof that a lost node is off" },
@@ -28,7 +29,7 @@ static const struct {
 	  "Domus drives QEMU itself, and migrates without encryption" },
 	{ "monitor_scripts", "Domus runs no such scripts: see READINESS in domus(8)" },
 	{ "pcmk_delay_base pcmk_delay_max",
-	  "only Pacemaker reads it; fence agents have the parameter delay" },
+	  "only Pacemaker reads it; see delay of domus fence tune" },
 	{ "failure-timeout", "no translated migration-threshold goes with it" },
 	{ "priority resource-stickiness target-role migration-threshold allow-migrate is-managed "
 	  "config xmfile shutdown_timeout",

@@ -82,15 +82,35 @@ METHOD(FACTS_SET, facts_set, "facts.set", OPERATE,
        MAY(NODE, node), MAY_AS(NAME, "guest", name), NEEDS(OBJECT, facts))
 
 METHOD(FENCE_LIST, fence_list, "fence.list", READ,
-       "[{node, agent, power_on, params:[key], trust, asked_us, off_s, why}]; the parameters' "
+       "[{node, agent, power_on, params:[key], trust, asked_us, off_s, why, devices?}]; the "
+       "parameters' "
        "values are never told")
 METHOD(FENCE_SET, fence_set, "fence.set", ROOT,
        "asks the device and sets it; agent \"\": the node has none; params: {key:value}; force: "
        "though it does not answer",
        NEEDS(NODE, node), NEEDS(TEXT, agent), MAY(OBJECT, params), MAY(BOOL, power_on),
        MAY(BOOL, force))
-METHOD(FENCE_TEST, fence_test, "fence.test", OPERATE, "asks the node's device now",
+METHOD(FENCE_TEST, fence_test, "fence.test", OPERATE,
+       "asks one of the node's devices now; default: the first", NEEDS(NODE, node),
+       MAY_NUMBER(device, 1, 8))
+METHOD(FENCE_ADD, fence_add, "fence.add", ROOT,
+       "as fence.set, for a further device; level 0: a fabric device", NEEDS(NODE, node),
+       NEEDS_NUMBER(level, 0, 9), NEEDS(NAME, agent), MAY(OBJECT, params), MAY(BOOL, force))
+METHOD(FENCE_REMOVE, fence_remove, "fence.remove", ROOT, "removes a further device",
+       NEEDS(NODE, node), NEEDS_NUMBER(device, 1, 8))
+METHOD(FENCE_TUNE, fence_tune, "fence.tune", ROOT, "sets all three; see domus-fencing(7)",
+       NEEDS(NODE, node), MAY_NUMBER(retries, 0, 10), MAY_NUMBER(delay_s, 0, 600),
+       MAY_NUMBER(patience_s, 1, 3600))
+METHOD(FENCE_SHOW, fence_show, "fence.show", READ,
+       "{node, retries, delay_s, patience_s, unfenced, devices:[{device, level, agent, outlet, "
+       "params:[key], trust, asked_us, why}]}",
        NEEDS(NODE, node))
+METHOD(FENCE_OUTLETS, fence_outlets, "fence.outlets", ROOT,
+       "[{outlet, name}]: the device's own list", NEEDS(NAME, agent), MAY(OBJECT, params))
+METHOD(FENCE_HISTORY, fence_history, "fence.history", READ,
+       "[{node, by, why, proof, text, began_us, ended_us, repeats}], the newest last; proof none: "
+       "it failed",
+       MAY(NODE, node))
 
 METHOD(POOL_LIST, pool_list, "pool.list", READ,
        "[{name, backend, path, total, free, promised, sites:[[node]], missing_on:[node]}]: bytes "

@@ -182,6 +182,8 @@ int apply_node_fence(struct model *m, const struct command *c, struct err *ret_e
 	if (n->fence_wanted)
 		return 0;
 	n->fence_wanted = true;
+	if (m->level >= 7)
+		STRCPY(n->fence.why, c->reason);
 	n->fence_retry_us = 0;
 	node_note(m, n, apply_wanted(c, "is to be fenced").text);
 	return 0;
@@ -267,9 +269,10 @@ int apply_fence(struct model *m, const struct command *c, struct err *ret_err)
 	op->victim = n->id;
 	op->victim_incarnation = n->incarnation;
 	op->victim_term = n->last_term;
-	/* `off` and `status`, and as long for the report. */
-	if (op->deadline_us < m->time_us + 3 * device_off_us(n))
-		op->deadline_us = m->time_us + 3 * device_off_us(n);
+	if (op->deadline_us < m->time_us + device_deadline_us(n))
+		op->deadline_us = m->time_us + device_deadline_us(n);
+	history_begin(m, n, c->reason);
+	fence_owe_unfencing(m, n);
 	n->fence_operation = op->id;
 	node_note(m, n, c->reason);
 	fence_lose_guests(m, n);

@@ -132,7 +132,7 @@ int apply_report_done(struct model *m, const struct command *c, struct err *ret_
 	if (!op)
 		return -ESTALE;
 	if (op->kind == OP_FENCE)
-		fence_done(m, op, c->ok, c->stop_now, c->text);
+		fence_done(m, op, c->ok, c->stop_now, c->ok ? c->detail : c->text);
 	else if (op->volume[0])
 		volume_done(m, op, c);
 	else

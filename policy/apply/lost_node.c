@@ -162,6 +162,7 @@ void fence_life_over(struct model *m, struct node *n, enum proof_kind kind, cons
 				   .index = m->index,
 				   .time_us = m->time_us };
 	STRCPY(n->proof.by, by);
+	history_add(m, n, kind, by, why);
 	node_note(m, n, why);
 	n->silent = false;
 	forget_fencing(m, n);
@@ -191,16 +192,25 @@ static bool is_put_aside(const struct model *m, uint32_t node)
 	return n && n->drain && !node_matters(m, n);
 }
 
+static int64_t delay_us(const struct model *m, uint32_t node)
+{
+	return model_node(m, node) ? (int64_t)model_node(m, node)->fence.delay_s * US_PER_S : 0;
+}
+
 /* Both ask by the same model, or nearly: one of the two is first. */
 int64_t ha_half_wait_us(const struct model *m, const struct ha_conf *conf, uint32_t me,
 			uint32_t other, bool on_ring)
 {
 	uint64_t mine = guests_of(m, me), others = guests_of(m, other);
-	bool first = mine != others ? mine > others : me < other;
+	int64_t favour = delay_us(m, me) - delay_us(m, other);
+	bool first = favour ? favour > 0 : mine != others ? mine > others : me < other;
 
 	int64_t away = model_node(m, other) ? model_node(m, other)->away_until_us - m->time_us : 0;
 	int64_t wait = on_ring || is_put_aside(m, other) ? conf->agent_grace_us : first ? 0 : conf->half_wait_us;
 
+	wait += delay_us(m, other);
+	if (!first && model_node(m, me))
+		wait += device_last_level_us(model_node(m, me));	/* the first may need all levels */
 	return wait > away ? wait : away;
 }
 
@@ -234,7 +244,7 @@ static void tell_guests(struct model *m, const struct node *n, const char *text)
 			guest_note(m, g, SAY(n->name, " could not be fenced: power it off and say: domus node confirm-off ", n->name, " (", text, ")"));
 }
 
-static void fence_failed(struct model *m, struct node *n, const char *text, bool killed)
+static void fence_failed(struct model *m, struct node *n, const struct operation *op, const char *text, bool killed)
 {
 	int64_t wait = ha_fence_retry_us(++n->fence_attempts);
 
@@ -249,6 +259,7 @@ static void fence_failed(struct model *m, struct node *n, const char *text, bool
 	 */
 	n->fence_wanted = false;
 	node_note(m, n, SAY("fencing failed: ", text));
+	history_add(m, n, PROOF_NONE, model_node_name(m, op->node), text);
 	if (m->level >= 5 && n->fence_attempts == 1 && !node_online(n) && !guard_proves(n))
 		tell_guests(m, n, text);
 }
@@ -263,16 +274,22 @@ static bool proof_holds(const struct node *n, const struct operation *op)
 	       n->last_term == op->victim_term;
 }
 
-static void fence_succeeded(struct model *m, struct node *n, const struct operation *op)
+static void fence_succeeded(struct model *m, struct node *n, const struct operation *op, const char *level)
 {
+	static const char seen[] = "was fenced, but has been seen since: that proves nothing";
+	bool named = n->fence.more.n && *level;
 	char by[MODEL_NAME_MAX];
 
 	STRCPY(by, model_node_name(m, op->node));
-	if (proof_holds(n, op))
+	if (proof_holds(n, op)) {
 		fence_life_over(m, n, PROOF_FENCED, by,
-				"proven off by its fence device, status checked");
-	else
-		node_note(m, n, "was fenced, but has been seen since: that proves nothing");
+				SAY("proven off by its fence ", named ? level : "device", ", status checked"));
+		return;
+	}
+	if (n->fence.more.n)
+		let_off_end(m, n);	/* of a slower level */
+	node_note(m, n, seen);
+	history_add(m, n, PROOF_NONE, by, seen);
 }
 
 void fence_done(struct model *m, const struct operation *op, bool ok, bool killed, const char *text)
@@ -283,12 +300,12 @@ void fence_done(struct model *m, const struct operation *op, bool ok, bool kille
 	operation_remove(m, done.id);
 	if (!n || n->fence_operation != done.id)
 		return;
-	n->fence_operation = 0;
 	n->revision = m->index;
 	if (ok)
-		fence_succeeded(m, n, &done);
+		fence_succeeded(m, n, &done, text);
 	else
-		fence_failed(m, n, text, killed);
+		fence_failed(m, n, &done, text, killed);
+	n->fence_operation = 0;
 	fence_give_back(m);
 }
 
@@ -301,6 +318,7 @@ void fence_dropped(struct model *m, const struct operation *op, const char *why)
 		n->fence_attempts++; /* so that another node has its turn */
 		let_off_end(m, n);
 		node_note(m, n, why);
+		history_add(m, n, PROOF_NONE, model_node_name(m, op->node), why);
 	}
 	operation_remove(m, op->id);
 	fence_give_back(m);

@@ -113,6 +113,7 @@ static void begin_life(struct model *m, struct node *n, const struct id *incarna
 				"came back in a new life: the one before is over");
 	if (another) {
 		n->shutdown = SHUTDOWN_NOT;
+		fence_owe_unfencing(m, n);
 		n->guard = (struct node_guard){ 0 };
 		n->terms = (struct guard_terms){ 0 };
 	}

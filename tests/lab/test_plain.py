@@ -42,6 +42,8 @@ READS: dict[str, tuple[str, set[int]]] = {
     "pool show": ("default", set()),
     "pool check": ("default", {1}),
     "fence list": ("", set()),
+    "fence show": ("n1", set()),
+    "fence history": ("", set()),
     "fence test": ("n1", {REFUSED}),
     "ledger status": ("", set()),
     "ledger verify": ("", set()),
@@ -79,6 +81,7 @@ CHANGES = {
     *(f"guest {verb}" for verb in "fact disk nic media edit rename clone delete reboot reset".split()),
     *(f"backup {verb}" for verb in "create cancel schedule show verify restore delete".split()),    # see test_backup.py
     "guard on", "guard off",    # see guardkit.py
+    "fence add", "fence remove", "fence tune", "fence outlets",    # see test_levels.py
     "guest save",    # see test_saved.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.

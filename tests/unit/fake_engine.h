@@ -152,11 +152,11 @@ int engine_fence_agent(const struct engine *e, const char *agent, struct err *re
 }
 
 /* The test has it answered by device_answers. */
-int engine_device_ask(struct engine *e, const struct node *n, device_answer_fn *done, void *ctx, struct err *ret_err)
+int engine_device_ask(struct engine *e, const struct device_question *q, device_answer_fn *done, void *ctx, struct err *ret_err)
 {
 	struct device_answer a = e->device;
 
-	if (engine_fence_agent(e, n->fence_agent, ret_err) < 0)
+	if (engine_fence_agent(e, q->device.agent, ret_err) < 0)
 		return -ENOENT;
 	a.trust = a.trust ? a.trust : FENCE_ANSWERS;
 	e->device_done = done;

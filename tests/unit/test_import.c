@@ -181,9 +181,37 @@ static void test_all_files_or_none(void **state)
 	assert_int_equal(access(at(f, "web1.json"), F_OK), 0);
 }
 
+#define STONITH(id, type, map) \
+	"<primitive id='" id "' class='stonith' type='" type "'><instance_attributes>" \
+	"<nvpair name='pcmk_host_map' value='" map "'/></instance_attributes></primitive>"
+
+/* Half a level would prove "off" of a node with power, so level 2 is left out whole. */
+static void test_levels(void **state)
+{
+	static const char cib[] =
+		"<cib><configuration><nodes><node id='1' uname='n1'/></nodes><resources>" STONITH(
+			"a", "fence_a", "n1:1") STONITH("b", "fence_b", "n1:2,3")
+			STONITH("c", "fence_c",
+				"n1:4") "</resources><fencing-topology>"
+					"<fencing-level target='n1' index='3' devices='b'/>"
+					"<fencing-level target='n1' index='2' devices='c,unknown'/>"
+					"<fencing-level target='n1' index='1' devices='a'/>"
+					"</fencing-topology></configuration></cib>";
+	_cleanup_(mem_freep) char *text = NULL;
+	struct fixture *f = *state;
+
+	import(f, put(f, "cib.xml", cib));
+	text = json_dumps(f->result, 0);
+	assert_non_null(strstr(text, "fence set n1 fence_a plug=1"));
+	assert_non_null(strstr(text, "fence add n1 2 fence_b plug=2"));
+	assert_non_null(strstr(text, "fence add n1 2 fence_b plug=3"));
+	assert_null(strstr(text, "fence_c plug"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(test_levels, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_shop, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_opt_in, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_domain, setup, teardown),

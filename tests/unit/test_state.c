@@ -128,6 +128,10 @@ static void fill_node(struct model *m)
 	STRCPY(n->device.why, "it cuts storage only");
 	STRCPY(n->successor, "n4");
 	STRCPY(n->terms.text, "iTCO_wdt");
+	STRCPY(n->fence.why, "it is lost");
+	EMPTY(n->fence.more);
+	vec_push(&n->fence.more, (struct fence_device){ .agent = "fence_y", .level = 2, .state = n->device });
+	vec_push(&n->fence.more.v->params, p);
 	EMPTY(n->fence_params);
 	EMPTY(n->facts);
 	EMPTY(n->offers);
@@ -198,6 +202,7 @@ static struct model *filled(void)
 	m->forced = (struct model_forced){ .index = 5, .time_us = 6, .at = "n1", .off = "n2 n3" };
 	vec_push(&m->members, member);
 	vec_push(&m->ring, 1);
+	vec_push(&m->fencings, (struct fencing){ "n1", "n2", PROOF_FENCED, 1, 2, 3, "it is lost", "off" });
 	vec_push(&m->events, e);
 	fill_guest(m);
 	fill_node(m);
