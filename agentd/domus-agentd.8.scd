@@ -39,6 +39,7 @@ is away they are not watched; the rest of the cluster waits 30 seconds for it, t
 
 *--cgroup* _DIR_
 	Each new guest gets a cgroup in this folder of the cgroup2 tree, with its *cpu_weight* and no limit for memory. The systemd unit gives /sys/fs/cgroup/domus-guests.
+	Adopted guests are moved there. Children that write to volumes run in its cgroup _tools_. *domus-guardd*(8) needs the same folder.
 
 *--memory-mib* _N_
 	Memory for guests and for their QEMU, which counts as up to 116 MiB beside each guest's own, and 32 MiB for each qcow2 image. Default: the

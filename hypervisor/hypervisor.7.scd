@@ -132,7 +132,7 @@ _UUID_.agent.qmp
 	The agent's monitor.
 
 _UUID_.guard.qmp
-	A second one, for a program that must freeze or check the guest while no agent answers.
+	A second one, for *domus-guardd*(8). It serves one client, so no other program may stay connected on a guarded node.
 
 _UUID_.port
 	The host's end of the guest's port, if its specification has *"guest_agent": true*. The driver does not connect to it: QEMU says whether it is

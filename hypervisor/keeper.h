@@ -4,7 +4,8 @@
  *	domus-keep STEM <ORDER
  *
  * STEM begins the names of the sockets of the guest's process, and is "" for a stopped guest. ORDER is JSON, made by agentd/exec.
- * The keeper prints its result and ends with 0, or prints why it failed. When the pipe KEEPER_LINE closes, it clears up and ends. */
+ * The keeper prints its result and ends with 0, or prints why it failed. When the pipe KEEPER_LINE closes, it clears up and ends.
+ * The order {"sweep":true} only clears up after a keeper that was killed, and ends with 1. */
 #ifndef DOMUS_HYPERVISOR_KEEPER_H
 #define DOMUS_HYPERVISOR_KEEPER_H
 

@@ -3,6 +3,8 @@
 ROOMS += guardd
 guardd.dir := agentd/guardd
 guardd.may := base hypervisor guard
+guardd.units := guardd guard_link
+MANUALS += agentd/guardd/domus-guardd.8.scd
 
 PROGRAMS += domus-guardd
 domus-guardd.main := agentd/guardd/main.c

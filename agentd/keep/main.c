@@ -45,7 +45,7 @@ int main(int argc, char **argv)
 	json_object_set_new(k.order, "stem", json_string(argv[1]));
 	signal(SIGPIPE, SIG_IGN);
 	umask(077);
-	worker = fork();
+	worker = HAS(k.order, "sweep") ? -1 : fork();
 	code = worker ? watch(&k, worker) : work(&k);
 	json_decref(k.order);
 	json_decref(k.manifest);

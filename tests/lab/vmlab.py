@@ -117,7 +117,7 @@ class Machine:
         lab, card = self.lab, f"{address(self.number)}/24"
         line = ["setpriv", "--pdeathsig", "KILL", "qemu-system-x86_64", "-name", f"vmlab-{self.name}", "-machine", "q35",
                 # Without tb-size an emulator takes a GiB for translated code alone.
-                "-accel", "tcg,thread=multi,tb-size=128", "-cpu", "max", "-m", str(lab.memory_mib), "-nodefaults", "-display", "none", "-no-reboot",
+                "-accel", "tcg,thread=multi,tb-size=128", "-cpu", lab.cpu, "-m", str(lab.memory_mib), "-nodefaults", "-display", "none", "-no-reboot",
                 # An uncompressed kernel starts three seconds earlier.
                 "-kernel", f"{lab.image}/vmlinux", "-initrd", f"{lab.image}/initrd.img",
                 "-append", f"console=ttyS0 quiet panic=-1 mitigations=off nokaslr tsc=reliable vmlab={self.name},{card}",
@@ -210,9 +210,10 @@ class VmLab:
     """Some node machines with the same LUNs: /dev/disk/by-id/wwn-0x5000c50000000000 is the first."""
 
     def __init__(self, build: Path, name: str = "lab", programs: tuple[Path, ...] = (), lun_mib: tuple[int, ...] = (512,),
-                 memory_mib: int = MEMORY_MIB) -> None:
+                 memory_mib: int = MEMORY_MIB, cpu: str = "max") -> None:
         self.folder = build / "vmlab" / f"{os.getpid()}-{name}"
         self.memory_mib = memory_mib
+        self.cpu = cpu
         self.machines: list[Machine] = []
         forget_dead(self.folder.parent)
         self.image = vmlab_image.get(build / "cache/vmlab")
