@@ -336,7 +336,7 @@ static int run(struct job *j, struct err *ret_err)
 	char size[24], how[48];
 	const char *argv[4 + ARG_MAX + 1] = { "/bin/sh", "-c", j->cleaning ? dir_clean_script : dir_scripts[w->op],
 					      "domus-storage" };
-	struct child_spec spec = { .argv = argv, .said = child_said, .writes = storage_op_writes(j->work.op),
+	struct child_spec spec = { .argv = argv, .said = child_said, .writes = !j->cleaning && storage_op_writes(j->work.op),
 				   .deadline_us = j->cleaning ? 30 * US_PER_S : op_rows[w->op].deadline_us };
 
 	snprintf(size, sizeof(size), "%" PRIu64, w->size);

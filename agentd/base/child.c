@@ -46,7 +46,7 @@ struct child {
 	struct loop_fd *watch;
 	struct output out, err;
 	struct env_timer *deadline;
-	bool timed_out;
+	bool timed_out, writes;
 	child_done_fn *done;	/* NULL after cancel */
 	child_said_fn *said;
 	void *arg;
@@ -130,6 +130,16 @@ static void child_late(void *ctx)
 	kill_all(c);
 }
 
+static bool writers_are_frozen(const struct child_runner *r)
+{
+	int fd = openat(r->writers, "cgroup.freeze", O_RDONLY | O_CLOEXEC);
+	char value;
+	bool frozen = fd >= 0 && read(fd, &value, 1) == 1 && value == '1';
+
+	close_fd(&fd);
+	return frozen;
+}
+
 static void child_ended(void *ctx, int fd, uint32_t revents)
 {
 	struct child *c = ctx;
@@ -148,6 +158,8 @@ static void child_ended(void *ctx, int fd, uint32_t revents)
 		output_read(&c->out, c->out.fd, POLLIN);
 	if (c->err.fd >= 0)
 		output_read(&c->err, c->err.fd, POLLIN);
+	if (end.signo && c->writes && writers_are_frozen(c->runner))
+		buf_str(&c->err.text, "\nits node was frozen meanwhile\n");
 	end.out = buf_cstr(&c->out.text);
 	end.out_len = c->out.text.len;
 	end.err = buf_cstr(&c->err.text);
@@ -326,7 +338,7 @@ static int runner_spawn(void *ctx, const struct child_spec *spec, child_done_fn 
 	}
 	c = mem_new(struct child);
 	*c = (struct child){ .runner = r, .pidfd = -1, .out.fd = -1, .err.fd = -1, .done = done,
-			     .arg = arg, .said = spec->said };
+			     .arg = arg, .said = spec->said, .writes = spec->writes };
 	c->out.child = c->err.child = c;
 	c->out.max = spec->out_max ? spec->out_max : OUTPUT_MAX;
 	c->err.max = OUTPUT_MAX;

@@ -77,6 +77,8 @@ guests/_UUID_.frozen
 
 domus-guardd does not wait for data that a killed tool has left in the host's page cache. The kernel may write it later to the file that the tool had open.
 
+A frozen node cannot undo its work in a volume group, so a creation that a freeze has ended may leave an unfinished logical volume.
+
 # SEE ALSO
 
 *domus-guard*(7), *domus-agentd*(8)

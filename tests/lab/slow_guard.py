@@ -16,6 +16,7 @@ from conftest import FAILED, numbers, show_logs
 from guardkit import RUNS, STILL, GuardedCluster, bites, freezes, guarded, killed_agents, state
 from labboard import cgroup_of
 from labkit import Checker, Lab, Node, domus, get_page, guest_address, wait_for
+from labproc import arguments_of
 from shellkit import Shell
 from test_net import Nbd
 from test_ways import own_pool
@@ -141,6 +142,30 @@ def test_all_lose_the_storage_and_no_node_is_blamed(cluster, server):
     assert not [event for event in cluster.events(mark) if "lost" in event or "fenc" in event]
 
 
+def test_a_freeze_kills_a_copy_and_nothing_half_made_stays(unwatched):
+    """The copy's source answers slowly."""
+    cluster, source = unwatched, Nbd(unwatched.lab)
+    pool = cluster.lab.folder / "srv/domus"
+    source.disk.write_bytes(os.urandom(32 << 20))
+    cluster.lab.switch.start("nbd.log", "qemu-nbd", "-t", "--shared=0", "-x", "web", "--object", "throttle-group,id=slow,x-bps-total=2000000",
+                             "--image-opts", f"driver=throttle,throttle-group=slow,file.driver=file,file.filename={source.disk}")
+    wait_for(source.listens, 10, "no server")
+    cluster.ask("pool", "create", "nbd", *source.pool)
+    cluster.ask("volume", "adopt", "nbd/web")
+    before = set(pool.iterdir())
+    cluster.ask("volume", "clone", "nbd/web", "default/copy", "--no-wait")
+
+    def copiers() -> list[int]:
+        return [pid for node in cluster.lab.nodes for pid in node.processes() if "convert" in arguments_of(pid)]
+    wait_for(copiers, 20, "no copy begins", 0.1)
+    cut_all(cluster)
+    assert not copiers()
+    cluster.repair()
+    wait_for(lambda: set(pool.iterdir()) == before, 30, "a draft stays in the pool", 0.1)
+    cluster.wait_event("its node was frozen", 0)
+    assert not total(cluster, bites) + total(cluster, killed_agents)
+
+
 def test_a_freeze_kills_a_backup_and_the_guests_file_systems_thaw(unwatched):
     cluster = unwatched
     guest, n1 = Kept(cluster, "kept", guest_agent=True), cluster.node("n1")
@@ -155,7 +180,8 @@ def test_a_freeze_kills_a_backup_and_the_guests_file_systems_thaw(unwatched):
 
 
 def test_a_tpm_freezes_with_its_guest_and_adoption_moves_both_into_the_slice(cluster):
-    guest, n1 = Shell(cluster, "trusty").create(tpm=True), cluster.node("n1")
+    kernel = next((cluster.lab.build / "cache/guest/root/boot").glob("vmlinuz-*"))      # the unpacked one does not boot beside a TPM
+    guest, n1 = Shell(cluster, "trusty").create(kernel=str(kernel), tpm=True, memory_mib=256), cluster.node("n1")
     procs = cgroup_of(n1.folder) / f"guests/{guest.do('show')['uuid']}.guest/cgroup.procs"
     both = set(procs.read_text().split())
     assert len(both) == 2
