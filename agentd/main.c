@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus-agentd: makes the real surroundings, puts an engine among them, and runs. */
+#include "alert/messenger.h"
 #include "base/child.h"
 #include "base/lock.h"
 #include "base/log.h"
@@ -53,6 +54,7 @@ struct agent {
 	struct guard_link guard;
 	struct engine *engine;
 	struct ctl *ctl;
+	struct messenger *messenger;
 	struct env_timer *leaving, *listening;
 	bool ends;
 	int status;
@@ -244,6 +246,7 @@ static int run(struct agent *a, struct err *ret_err)
 	a->goodbye = goodbye_new(&a->env, &children, a->engine, goodbye_said, a);
 	a->corosync_end = corosync_end_new(a->loop, corosync_ending, a);
 	engine_start(a->engine, &parts, &news, a);
+	a->messenger = messenger_new(&a->env, &children, a->engine);
 	loop_run(a->loop);
 	return 0;
 }
@@ -251,6 +254,7 @@ static int run(struct agent *a, struct err *ret_err)
 /* The surroundings go first, so that nothing comes up any more; then those who listened. */
 static void close_parts(struct agent *a)
 {
+	messenger_free(a->messenger);
 	ctl_free(a->ctl);
 	corosync_side_free(a->side);
 	env_cancel(&a->env, &a->leaving);

@@ -240,3 +240,17 @@ COMMAND(FENCE_REMOVE, fence_remove, "fence-remove", 7, "node epoch")
 COMMAND(FENCE_TUNE, fence_tune, "fence-tune", 7, "node retries delay_s patience_s")
 /* executors; epoch: the node's `cut`; text: why its fabric devices are not on */
 COMMAND(UNFENCED, unfenced, "unfenced", 7, "node epoch ok text")
+
+/* ---- alerts; name: the recipient ---- */
+
+/* people; text: the program */
+COMMAND(ALERT_SET, alert_set, "alert-set", 7, "name text params")
+COMMAND(ALERT_REMOVE, alert_remove, "alert-remove", 7, "name")
+/* people; node: the one that is to send it */
+COMMAND(ALERT_TEST, alert_test, "alert-test", 7, "name node")
+/* agents; epoch: the alert's id; text: why the call failed */
+COMMAND(ALERT_SENT, alert_sent, "alert-sent", 7, "name node epoch ok text")
+/* agents; time alone has made an alert due */
+COMMAND(ALERT_DUE, alert_due, "alert-due", 7, "")
+/* executors; the guest seems to hang, and its definition wants only a report */
+COMMAND(REPORT_HUNG, report_hung, "report-hung", 7, "name epoch text")

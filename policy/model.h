@@ -10,6 +10,7 @@
 #include "base/table.h"
 #include "base/vec.h"
 #include "policy/fact.h"
+#include "policy/model_alert.h"
 #include "policy/model_fence.h"
 
 #include <stdbool.h>
@@ -378,6 +379,7 @@ struct node {
 	char version[MODEL_VERSION_MAX];	/* of its agent; "": not told */
 	facts facts;			/* set by people, programs and its agent */
 	offers offers;			/* sorted; none: not known. Since level 6 */
+	bool missed;			/* an alert has told of its absence; since level 7 */
 	struct node_guard guard;
 	struct guard_terms terms;
 	/* fencing */
@@ -605,6 +607,7 @@ struct model {
 	VEC(struct policy_version) policies;	/* the newest last: that one is in force */
 	struct rules *rules;		/* made of its text (model_take_rules); owned; NULL: none */
 	struct model_forced forced;
+	VEC(struct recipient) recipients;	/* of alerts; since level 7 */
 	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
 	uint64_t index;			/* of the last entry applied */
 	uint64_t term;			/* of the last OPEN applied */

@@ -324,6 +324,7 @@ static const struct field node_rows[] = {
 	ROW(5, U64, node, last_term, ALWAYS),
 	ROW(8, BOOL, node, leaving, ALWAYS),
 	ROW(16, U64, node, memory_mib, ALWAYS),
+	ROW(207, BOOL, node, missed, .since = 7),
 	TEXT(2, node, name, ALWAYS),
 	LIST(180, node, offers, MODEL_OFFERS_MAX, offer_record, .since = 6),
 	TEXT(15, node, proof.by, ALWAYS),
@@ -458,6 +459,37 @@ static const struct field operation_rows[] = {
 };
 const struct record_type operation_record = RECORD(operation, operation_rows);
 
+/* ---- alerts ---- */
+
+static const struct field alert_rows[] = {
+	ROW(1, U64, alert, id, ALWAYS),
+	ROW(2, U64, alert, index, ALWAYS),
+	ENUM(3, alert, kind, ALERT_KIND_MAX, alert_kind_text, ALWAYS),
+	ROW(4, U32, alert, node, ALWAYS),
+	TEXT(5, alert, subject, ALWAYS),
+	TEXT(6, alert, text, ALWAYS),
+	ROW(7, I64, alert, time_us, ALWAYS),
+};
+static const struct record_type alert_record = RECORD(alert, alert_rows);
+
+static const struct field recipient_rows[] = {
+	ROW(1, U32, recipient, box.failures),
+	ROW(2, U64, recipient, box.last_id),
+	TEXT(3, recipient, box.last_left),
+	ROW(4, U32, recipient, box.left_out),
+	LIST(5, recipient, box.queue, MODEL_ALERTS_MAX, alert_record),
+	ROW(6, NUMBERS, recipient, box.recent, .max = RECORDS_MAX),
+	ROW(7, I64, recipient, box.retry_us),
+	ROW(8, I64, recipient, box.window_us),
+	TEXT(9, recipient, failed),
+	TEXT(10, recipient, name, ALWAYS),
+	LIST(11, recipient, params, MODEL_PARAMS_MAX, fence_param_record),
+	TEXT(12, recipient, program, ALWAYS),
+	ROW(13, U64, recipient, tested),
+	ROW(14, U32, recipient, turn),
+};
+static const struct record_type recipient_record = RECORD(recipient, recipient_rows);
+
 /* ---- the model ---- */
 
 static const struct field event_rows[] = {
@@ -551,6 +583,7 @@ static const struct field model_rows[] = {
 	MAP(155, operations, operation_record, put_operation),
 	LIST(156, model, policies, MODEL_POLICIES_MAX, version_record),
 	MAP(157, pools, pool_record, put_pool),
+	LIST(251, model, recipients, MODEL_RECIPIENTS_MAX, recipient_record, .since = 7),
 	ROW(158, NUMBERS, model, ring, .max = MODEL_MEMBERS_MAX, ALWAYS),
 	ROW(3, U64, model, term, ALWAYS),
 	ROW(4, I64, model, time_us, ALWAYS),

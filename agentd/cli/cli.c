@@ -28,6 +28,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "pool", "where volumes are kept", cli_pool_verbs },
 	{ "guard", "fail over by watchdogs, without fence devices", cli_guard_verbs },
 	{ "fence", "how a lost node is switched off", cli_fence_verbs },
+	{ "alert", "who is told of trouble", cli_alert_verbs },
 	{ "ledger", "what the nodes have agreed on, as a log and a file", cli_ledger_verbs },
 	{ "check", "what is set up unwisely", cli_check_verbs },
 	{ "policy", "the rules by which the cluster decides", cli_policy_verbs },

@@ -43,6 +43,7 @@ enum cli_option {
 	OPT_POWER_ON,
 	OPT_DRY_RUN,
 	OPT_CURRENT,
+	OPT_EXIT_CODE,
 	OPT_ARBITER,
 	OPT_SOFTDOG,
 	OPT_VERIFIED_OFF,
@@ -146,7 +147,7 @@ struct cli_noun {
 	const struct cli_verb *verbs;
 };
 
-extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[], cli_guard_verbs[],
+extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[], cli_guard_verbs[], cli_alert_verbs[],
 	cli_fence_verbs[], cli_pool_verbs[], cli_volume_verbs[], cli_snapshot_verbs[], cli_image_verbs[],
 	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[], cli_backup_verbs[],
 	cli_events_verbs[], cli_why_verbs[], cli_request_verbs[], cli_ledger_verbs[], cli_check_verbs[],

@@ -3,6 +3,7 @@
 #include "show.h"
 
 #include "base/mem.h"
+#include "health.h"
 #include "text.h"
 
 #include <inttypes.h>
@@ -144,7 +145,7 @@ static void guests(struct cli *cli, const struct reply *r)
 	json_decref(listed);
 }
 
-static int run_status(struct cli *cli)
+static int show_status(struct cli *cli)
 {
 	struct reply r;
 	int ret = cli_call_filtered(cli, METHOD_STATUS, cli_flag(cli, OPT_JSON) ? json_pack("{s:b}", "usage", 1) : NULL, &r);
@@ -166,7 +167,12 @@ static int run_status(struct cli *cli)
 	return ret;
 }
 
+static int run_status(struct cli *cli)
+{
+	return cli_flag(cli, OPT_EXIT_CODE) ? health_run(cli) : show_status(cli);
+}
+
 const struct cli_verb cli_status_verbs[] = {
-	{ "", "", 0, 0, OPT(CURRENT), "the cluster, its nodes, what is in trouble or under way", run_status, 0 },
+	{ "", "", 0, 0, OPT(CURRENT) | OPT(EXIT_CODE), "the cluster, its nodes, what is in trouble or under way", run_status, 0 },
 	{ 0 }
 };

@@ -54,6 +54,13 @@ Options may stand anywhere after the noun.
 	*--json* have them all); alarms, also for a lost node that is not proven off, and for a pool with less than 1 % and 256 MiB free. An alarm about the ledger's
 	disk is told in full by the node that has it; all others tell that this node is silent.
 
+*status --exit-code*
+	For Nagios, Icinga and their like: one line with the worst problem, and other exit statuses than all other commands have. *0*: all is well. *1*: a node is absent, or not armed while the guard is on; the cluster is
+	disarmed; or there is an alarm. *2*: this node has no majority, or a guest is lost, held, recovering, frozen, stopped by its disk, or waits for its start. *3*: the agent gives no status.
+
+*alert set* _NAME_ *mail*|*webhook*|_PROGRAM_ [_KEY_=_VALUE_|_KEY_=@_FILE_]..., *alert remove* _NAME_, *alert list*, *alert test* [_NAME_]
+	Who is told when a node is lost, fencing fails, a guest is given up or a pool is full: see *domus-alerts*(7).
+
 *cluster init* _NAME_
 	Makes a new cluster with this node as its only member. Once, on one node. It is refused, as *cluster join* is, while corosync.conf names a
 	node in a way that other commands do not take (up to 63 letters, digits, '.', '-' and '\_'), has no provider of quorum, or has a setting under which
@@ -683,4 +690,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-fencing*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands
+*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-alerts*(7), *domus-fencing*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands

@@ -31,6 +31,7 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_NODE] = { "--node", "NODE", "all events of this node, and of guests on it" },
 	[OPT_CURRENT] = { "--current", NULL, "fail unless the majority confirms that the answer is up to date" },
 	[OPT_SOFTDOG] = { "--softdog", NULL, "accept the kernel's software watchdog, which can hang with the kernel" },
+	[OPT_EXIT_CODE] = { "--exit-code", NULL, "for monitoring: one line; exit 0 ok, 1 warning, 2 critical, 3 unknown" },
 	[OPT_ARBITER] = { "--arbiter", NULL, "to vote and to own nothing: no guest is placed there" },
 	[OPT_VERIFIED_OFF] = { "--verified-off", "NODES", "voters that you have seen to be off, by commas" },
 	[OPT_FROM] = { "--from", "FILE", "about the cluster of an outline (see domus export), without any agent" },

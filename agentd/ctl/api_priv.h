@@ -84,6 +84,7 @@ void api_facts_json(struct jsonw *j, const facts *list);
 void api_memory_json(struct jsonw *j, const struct guest *g);
 /* The key "backups", if any was ever wanted. */
 void api_backups_json(struct jsonw *j, const struct guest *g);
+void api_alert_alarms(const struct model *m, struct jsonw *j);
 void api_backup_alarms(struct api *api, struct jsonw *j);
 
 /* api_guard.c: the key "guard"; a guest's state, which is "frozen" where only this node knows that. */

@@ -16,7 +16,7 @@ static const struct {
 	{ "tag", "no translated constraint uses the tag" },
 	{ "fencing-level", "Domus takes a level that names one node, and only translated devices "
 			   "that no earlier level has" },
-	{ "alert", "Domus calls no alert agents: see domus events --follow" },
+	{ "alert", "alert programs of Domus get other input: see domus alert set" },
 	{ "bundle", "Domus runs only guests" },
 	{ "stonith-enabled", "Domus always waits for the proof that a lost node is off" },
 	{ "stonith-action", "Domus switches a node off: see --power-on of domus fence set" },

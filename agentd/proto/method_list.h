@@ -112,6 +112,18 @@ METHOD(FENCE_HISTORY, fence_history, "fence.history", READ,
        "it failed",
        MAY(NODE, node))
 
+METHOD(ALERT_LIST, alert_list, "alert.list", READ,
+       "[{name, program, params:[key], waiting, left_out, tested, failed}]; the parameters' values "
+       "are never told")
+METHOD(ALERT_SET, alert_set, "alert.set", ROOT,
+       "adds or replaces a recipient; program: mail, webhook or an absolute path",
+       NEEDS(NAME, name), NEEDS_AS(TEXT, "program", path), MAY(OBJECT, params))
+METHOD(ALERT_REMOVE, alert_remove, "alert.remove", ROOT,
+       "removes a recipient with its waiting alerts", NEEDS(NAME, name))
+METHOD(ALERT_TEST, alert_test, "alert.test", OPERATE,
+       "this node sends a test; it is over when `tested` has reached the order's index",
+       NEEDS(NAME, name))
+
 METHOD(POOL_LIST, pool_list, "pool.list", READ,
        "[{name, backend, path, total, free, promised, sites:[[node]], missing_on:[node]}]: bytes "
        "of its place, as a node told last "

@@ -209,6 +209,8 @@ int apply_report_backup(struct model *m, const struct command *c, struct err *re
 	if (c->ok && !b->due_us)
 		STRCPY(b->place, b->to);
 	settle(m, b, !c->ok);
+	if (!c->ok)
+		alert_raise(m, ALERT_BACKUP_FAILED, g->name, SAY("its backup failed ", b->failed));
 	event_add(m, g->name,
 		  c->ok ? SAY("has the backup ", b->last, " in ", b->to)
 			: SAY("its backup failed ", b->failed));

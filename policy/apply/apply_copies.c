@@ -116,6 +116,10 @@ static void set_stale(struct model *m, struct volume *v, uint32_t node)
 			  SAY("volume ", v->pool, "/", v->name, ": its copy on ",
 			      model_node_name(m, node ? node : v->copies.stale),
 			      node ? " is stale" : " is good"));
+	if (node && v->copies.stale != node)
+		alert_raise(m, ALERT_COPY_STALE, v->name,
+			    SAY("the copy of ", v->pool, "/", v->name, " on ",
+				model_node_name(m, node), " is stale"));
 	v->copies.stale = node;
 	v->copies.turn = v->revision = m->index;
 }

@@ -100,6 +100,8 @@ int apply_fence_tried(struct model *m, const struct command *c, struct err *ret_
 	state = i ? &n->fence.more.v[i - 1].state : &n->device;
 	before = state->trust;
 	learn(m, state, c);
+	if (before != c->trust && c->trust != FENCE_ANSWERS)
+		alert_raise(m, ALERT_FENCE_DEVICE, n->name, c->text);
 	if (before == c->trust || (c->trust == FENCE_ANSWERS && before == FENCE_UNTRIED))
 		n->revision = m->index;
 	else
@@ -205,6 +207,8 @@ int apply_unfenced(struct model *m, const struct command *c, struct err *ret_err
 		return err_set(ret_err, -ESTALE, "node %s may have been cut off again", n->name);
 	if (c->ok)
 		n->fence.cut = 0;
+	else
+		alert_raise(m, ALERT_FENCE_DEVICE, n->name, SAY("unfencing failed: ", c->text));
 	node_note(m, n,
 		  c->ok ? "is unfenced: its fabric devices are on"
 			: SAY("unfencing failed: ", c->text));

@@ -39,8 +39,12 @@ static void tell_terms(struct model *m, struct node *n, const struct guard_terms
 		node_note(m, n,
 			  SAY("the majority leaves in order: guests run on here for ",
 			      NUM(GUARD_ALONE_S / 60), " minutes, and freeze then"));
-	if (!t->lease_ms && strcmp(t->text, n->terms.text) != 0)
-		node_note(m, n, SAY("is not guarded: ", t->text));
+	if (t->lease_ms || !strcmp(t->text, n->terms.text))
+		return;
+	node_note(m, n, SAY("is not guarded: ", t->text));
+	if (!guard_why_rests(m) && !n->arbiter && !t->leaves)
+		alert_raise(m, ALERT_UNGUARDED, n->name,
+			    SAY("the guard is on, but the node is not armed: ", t->text));
 }
 
 int apply_guard_terms(struct model *m, const struct command *c, struct err *ret_err)

@@ -183,6 +183,8 @@ static void ended(struct model *m, struct guest *g, const struct command *c)
 							   model_node_name(m, g->owner.node),
 							   c->text[0] ? ": " : "", c->text, NULL });
 
+	if (c->cause == END_CRASH && g->desired != DESIRED_STOPPED)
+		alert_raise(m, ALERT_GUEST_CRASHED, g->name, why.text);
 	if (g->state != GUEST_STOPPING && g->desired != DESIRED_STOPPED && c->cause != END_NODE_DOWN && !install_ended(m, g, c->cause)) {
 		if (after_end(g, c->cause) == AFTER_STOP)
 			g->desired = DESIRED_STOPPED;
@@ -230,6 +232,19 @@ int apply_report_ready(struct model *m, const struct command *c, struct err *ret
 		return 0;
 	g->ready = c->ok;
 	guest_note(m, g, c->ok ? "says that it is ready" : "says no more that it is ready");
+	return 0;
+}
+
+int apply_report_hung(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = apply_find_guest(m, c->name, ret_err);
+
+	if (!g)
+		return -ENOENT;
+	if (!g->owner.node || g->owner.epoch != c->epoch)
+		return err_set(ret_err, -ESTALE, "guest %s: that was about another process", g->name);
+	guest_note(m, g, SAY("seems to hang, and is left running: ", c->text));
+	alert_raise(m, ALERT_GUEST_HUNG, g->name, guest_last_reason(g));
 	return 0;
 }
 

@@ -669,6 +669,10 @@ int apply_report_space(struct model *m, const struct command *c, struct err *ret
 		return err_set(ret_err, -EINVAL, "pool %s: that cannot be its space", c->name);
 	before = mark_of(p->total, p->free);
 	now = mark_of(c->size, c->free);
+	if (space_is_full(c->size, c->free) && !space_is_full(p->total, p->free))
+		alert_raise(m, ALERT_POOL_FULL, p->name, SAY("the pool is full: ", NUM(c->free >> 20), " MiB are free"));
+	else if (now > before)
+		alert_raise(m, ALERT_POOL_FULL, p->name, SAY("the pool is more than ", NUM(now), " % full"));
 	p->total = c->size;
 	p->free = c->free;
 	if (now > before)

@@ -54,6 +54,9 @@ void history_add(struct model *m, const struct node *n, enum proof_kind proof, c
 	STRCPY(f.text, SAY(text));
 	if (!proof)
 		count_repeats(m, &f);
+	if (!f.repeats)
+		alert_raise(m, proof ? ALERT_NODE_OFF : ALERT_FENCING_FAILED, n->name,
+			    proof ? text : SAY("fencing by ", by, " failed: ", text));
 	if (m->fencings.n == MODEL_FENCINGS_MAX)
 		vec_remove(&m->fencings, 0);
 	vec_push(&m->fencings, f);

@@ -206,6 +206,8 @@ static void guest_set_state(struct model *m, struct guest *g, enum guest_state n
 		guest_note(m, g, why);
 	else
 		guest_note(m, g, SAY(guest_state_text(next), ": ", why));
+	if (next != g->state && (next == GUEST_HELD || next == GUEST_IO_ERROR))
+		alert_raise(m, next == GUEST_HELD ? ALERT_GUEST_GIVEN_UP : ALERT_GUEST_IO_ERROR, g->name, guest_last_reason(g));
 	g->state = next;
 	lookup_update_guest(m, g);
 	if (next == GUEST_RUNNING)

@@ -51,6 +51,7 @@ void node_happens(struct model *m, struct node *n, enum node_event ev, const cha
 		n->guard.absent = m->index;
 	}
 	node_note(m, n, SAY(node_state_text(next), ": ", why));
+	alert_follow_node(m, n);
 }
 
 bool node_owns(const struct node *n, const struct guest *g)

@@ -12,6 +12,9 @@ void event_add(struct model *m, const char *subject, const char *text);
 /* A reason of the guest, the same as an event, and its new revision. */
 void guest_note(struct model *m, struct guest *g, const char *text);
 void node_note(struct model *m, struct node *n, const char *text);
+/* apply_alert.c; neither does anything without recipients. follow: the node's state has changed. */
+void alert_raise(struct model *m, enum alert_kind kind, const char *subject, const char *text);
+void alert_follow_node(struct model *m, struct node *n);
 /* The newest reason, or "". */
 const char *guest_last_reason(const struct guest *g);
 /* @fail: "the start", of the node where it happened, now. */

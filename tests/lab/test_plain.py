@@ -41,6 +41,8 @@ READS: dict[str, tuple[str, set[int]]] = {
     "pool list": ("", set()),
     "pool show": ("default", set()),
     "pool check": ("default", {1}),
+    "alert list": ("", set()),
+    "alert test": ("", {REFUSED}),
     "fence list": ("", set()),
     "fence show": ("n1", set()),
     "fence history": ("", set()),
@@ -82,6 +84,7 @@ CHANGES = {
     *(f"backup {verb}" for verb in "create cancel schedule show verify restore delete".split()),    # see test_backup.py
     "guard on", "guard off",    # see guardkit.py
     "fence add", "fence remove", "fence tune", "fence outlets",    # see test_levels.py
+    "alert set", "alert remove",    # see test_alerts.py
     "guest save",    # see test_saved.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.

@@ -102,7 +102,7 @@ static void test_empty_commands(void **state)
 		struct command empty = { .kind = (enum command_kind)kind };
 		struct command nobody = about((enum command_kind)kind, "nobody");
 
-		bool is_about_nothing = kind == CMD_CHECKPOINT || kind == CMD_ARM || kind == CMD_UNEVEN || kind == CMD_GUARD_SET;
+		bool is_about_nothing = kind == CMD_ALERT_DUE || kind == CMD_CHECKPOINT || kind == CMD_ARM || kind == CMD_UNEVEN || kind == CMD_GUARD_SET;
 
 		assert_true(arena_apply(a, &empty) < 0 || is_about_nothing);
 		nobody.node = 99;

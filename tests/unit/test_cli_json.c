@@ -16,6 +16,7 @@ static const char *const answers[][2] = {
 	{ "outline", outline },
 	{ "guest.console", "{\"here\":true,\"vnc\":\"x.vnc\"}" },
 	{ "guest.screenshot", "{\"png\":\"89504e47\"}" },
+	{ "alert.list", "[{\"name\":\"x\",\"tested\":1}]" },
 	{ "pool.list", "[{\"name\":\"x\"}]" },
 	{ "policy.history", "[{\"index\":1}]" },
 	{ "ledger.export.part", "{\"data\":\"7b7d\"}" },
