@@ -48,6 +48,9 @@ The first value is the default. A running guest takes a key with a + at once, an
   tablet            false; a USB tablet, for an exact pointer
   clock             utc, local (Windows)
   guest_agent       false; see READINESS in domus(8)
+  watchdog          false; see HUNG GUESTS
++ agent_timeout_s   0: how long its agent may be silent; 5 or more
++ on_silence        crash, report
   cloud_init        false; tells cloud-init the uuid and the hostname
   hostname          the guest's name; needs cloud_init
 + on_poweroff       stop, restart
@@ -85,6 +88,20 @@ A network card:
 A guest has at most 16 volumes, with media and state. A disk on ide makes *pc* the default machine. A *vlan* needs a bridge with vlan_filtering, whose uplink carries that VLAN.
 
 A *mac* that another guest has on the same bridge is refused. Guests that share one from an earlier version keep it, and *domus check* names them.
+
+# HUNG GUESTS
+
+Three things count as a crash. Domus ends the process and sends an alert; *on_crash* and *restart_max* say what follows, and *domus why* names the cause.
+
+*A panic.* Each guest has the device pvpanic, by which its kernel tells of one.
+
+*The watchdog runs out.* With *"watchdog": true* the guest has an Intel 6300ESB. The guest starts it and sets its time, for example with RuntimeWatchdogSec=30 in systemd's _system.conf_. It needs the driver i6300esb,
+which Debian's cloud kernel lacks. The watchdog stands still while the guest does.
+
+*The agent is silent.* With *agent_timeout_s*, Domus pings qemu-guest-agent every 2 s. A minute is a good time: a guest that swaps answers late. With *"on_silence": "report"* the guest is left running, and there is only an event and an alert.
+
+Silence counts only while the guest holds the agent's port open. So a guest that boots or shuts down, or whose agent has ended, is not silent; but a program that only holds the port open is. The count begins anew
+after a pause, a freeze, a migration, a snapshot, a backup or a save. It also rests while the node has no majority, and while another program of the host speaks with the agent.
 
 # CHANGES
 

@@ -135,7 +135,7 @@ _UUID_.guard.qmp
 	A second one, for *domus-guardd*(8). It serves one client, so no other program may stay connected on a guarded node.
 
 _UUID_.port
-	The host's end of the guest's port, if its specification has *"guest_agent": true*. The driver does not connect to it: QEMU says whether it is
+	The host's end of the guest's port, if its specification has *"guest_agent": true*. The driver connects only for the pings of *agent_timeout_s*: QEMU says whether it is
 	open in the guest. Programs of the host may, to speak with the guest's agent.
 
 _UUID_.pid

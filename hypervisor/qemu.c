@@ -47,6 +47,7 @@ void qemu_domain_free(struct domain *d)
 	qemu_create_release(d);
 	qemu_taps_close(&d->taps);
 	qemu_send_forget(d);
+	qemu_ping_forget(d);
 	qemu_change_forget(d);
 	stream_in_close(d->listening);
 	env_cancel(&d->q->env, &d->timer);

@@ -408,6 +408,10 @@ static void put_devices(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	add2(argv, "-object", "rng-random,id=rng0,filename=/dev/urandom");
 	add2(argv, "-device", "virtio-rng-pci,id=vrng0,rng=rng0");
 	(a->layout < 2 ? put_layout1 : put_layout2)(a, argv);
+	if (a->spec->watchdog) {
+		add2(argv, "-device", "i6300esb,id=watchdog0");
+		add2(argv, "-action", "watchdog=pause");	/* as after a panic: a later agent sees it too */
+	}
 }
 
 static void put_kernel(const struct guest_spec *spec, struct qemu_argv *argv)

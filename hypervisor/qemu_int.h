@@ -168,6 +168,12 @@ struct domain {
 	struct visit visits[VISIT_KIND_MAX]; /* under way, if @done is set */
 	struct snapshot_params snapshot; /* while that is under way */
 	unsigned snapshot_disk;          /* from which on the old one is still to be forgotten */
+	struct {
+		int fd;
+		struct loop_fd *watch;	/* NULL: @fd is not open */
+		struct env_timer *timer;
+		bool missed;		/* the last one had no answer */
+	} ping;
 	struct qemu_copies copies;
 	struct qemu_change change;
 	struct {
@@ -331,8 +337,11 @@ void qemu_press_on(struct domain *d);
 void qemu_port_ask(struct domain *d);
 void qemu_port_event(struct domain *d, const struct json_t *data);
 
-/* qemu_visit.c, qemu_usage.c: see visit.h. */
+/* qemu_visit.c, qemu_usage.c, qemu_ping.c: see visit.h. */
 int qemu_visit(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err);
+void qemu_visit_done(struct domain *d, enum visit_kind kind, const struct visit_result *result);
+void qemu_ping(struct domain *d);
+void qemu_ping_forget(struct domain *d);
 void qemu_visits_end(struct domain *d); /* the process is gone: they fail */
 int qemu_usage_read(const struct domain *d, const struct json_t *blockstats, struct usage *ret, struct err *ret_err);
 

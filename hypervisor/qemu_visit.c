@@ -21,7 +21,7 @@ static void remove_screen(const struct domain *d)
 	unlink(path);
 }
 
-static void finish(struct domain *d, enum visit_kind kind, const struct visit_result *result)
+void qemu_visit_done(struct domain *d, enum visit_kind kind, const struct visit_result *result)
 {
 	struct visit visit = d->visits[kind];
 
@@ -33,7 +33,7 @@ static void finish(struct domain *d, enum visit_kind kind, const struct visit_re
 static void keys_sent(void *ctx, const struct err *err, const struct json_t *data)
 {
 	(void)data;
-	finish(ctx, VISIT_KEYS, &(struct visit_result){ .err = *err });
+	qemu_visit_done(ctx, VISIT_KEYS, &(struct visit_result){ .err = *err });
 }
 
 static void send_keys(struct domain *d)
@@ -74,7 +74,7 @@ static void screen_dumped(void *ctx, const struct err *err, const struct json_t 
 	if (!err->code)
 		read_screen(ctx, &result.png, &result.err);
 	remove_screen(ctx);
-	finish(ctx, VISIT_SCREEN, &result);
+	qemu_visit_done(ctx, VISIT_SCREEN, &result);
 	buf_free(&result.png);
 }
 
@@ -97,7 +97,7 @@ static void disks_counted(void *ctx, const struct err *err, const struct json_t 
 
 	if (!err->code)
 		qemu_usage_read(ctx, data, &result.usage, &result.err);
-	finish(ctx, VISIT_USAGE, &result);
+	qemu_visit_done(ctx, VISIT_USAGE, &result);
 }
 
 static void count_disks(struct domain *d)
@@ -111,6 +111,7 @@ int qemu_visit(void *drv, struct domain *d, const struct visit *visit, struct er
 		[VISIT_KEYS] = send_keys,
 		[VISIT_SCREEN] = dump_screen,
 		[VISIT_USAGE] = count_disks,
+		[VISIT_PING] = qemu_ping,
 	};
 
 	(void)drv;
@@ -131,5 +132,5 @@ void qemu_visits_end(struct domain *d)
 	remove_screen(d);
 	err_set(&result.err, -ECHILD, "the process of %s is gone", d->info.name);
 	for (enum visit_kind kind = 0; kind < VISIT_KIND_MAX; kind++)
-		finish(d, kind, &result);
+		qemu_visit_done(d, kind, &result);
 }

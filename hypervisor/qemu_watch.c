@@ -116,6 +116,16 @@ static void on_panic(struct domain *d, const struct json_t *data)
 	ask_status(d, data);
 }
 
+/* The watchdog of the chipset resets a guest whose definition asks for none. */
+static void on_watchdog(struct domain *d, const struct json_t *data)
+{
+	if (strcmp(qmp_str(data, "action"), "pause") != 0)
+		return;
+	STRCPY(d->cause, "the guest hung: its watchdog ran out");
+	if (d->info.state == DOMAIN_SENDING)
+		d->send.over = DOMAIN_CRASHED;
+}
+
 static void on_io_error(struct domain *d, const struct json_t *data)
 {
 	if (strcmp(qmp_str(data, "action"), "stop") == 0)
@@ -140,6 +150,7 @@ static const struct {
 	{ "SHUTDOWN", on_shutdown },
 	{ "RESET", on_reset },
 	{ "GUEST_PANICKED", on_panic },
+	{ "WATCHDOG", on_watchdog }, /* STOP follows */
 	{ "BLOCK_IO_ERROR", on_io_error },
 	{ "BLOCK_WRITE_THRESHOLD", qemu_room_event },
 	{ "MIGRATION", qemu_migration_event },

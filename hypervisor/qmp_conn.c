@@ -402,7 +402,7 @@ static void conn_ready(void *ctx, int fd, uint32_t revents)
 }
 
 /* Returns the descriptor, or -errno. */
-static int connect_unix(const char *path, struct err *ret_err)
+int qmp_conn_socket(const char *path, struct err *ret_err)
 {
 	struct sockaddr_un addr = { .sun_family = AF_UNIX };
 	int fd;
@@ -426,7 +426,7 @@ int qmp_conn_open(struct loop *loop, const char *path, const struct qmp_conn_eve
 		  void *ctx, struct qmp_conn **ret_conn, struct err *ret_err)
 {
 	struct qmp_conn *c;
-	int fd = connect_unix(path, ret_err);
+	int fd = qmp_conn_socket(path, ret_err);
 
 	if (fd < 0)
 		return fd;

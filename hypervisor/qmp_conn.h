@@ -63,4 +63,7 @@ void qmp_conn_call_fd(struct qmp_conn *c, const char *execute, const char *argum
 void qmp_conn_call_oob(struct qmp_conn *c, const char *execute, const char *arguments,
 		       qmp_done_fn *done, void *ctx);
 
+/* A bare connection to a UNIX socket, which never blocks: its descriptor, or a negative errno. */
+int qmp_conn_socket(const char *path, struct err *ret_err);
+
 #endif

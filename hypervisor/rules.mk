@@ -8,7 +8,7 @@ hypervisor.adapters := qmp_conn.c qemu.c qemu_create.c qemu_disk.c qemu_copy.c q
 	stream_in.c stream_out.c qemu_flush.c qemu_wake.c qemu_words.c
 hypervisor.units := spec qmp accel qemu_argv qemu_record tcp_left qemu_proc qemu_room qemu_tap qemu qemu_copy qemu_move qemu_sleep stream hyp_sim
 MANUALS += hypervisor/hypervisor.7.scd
-hypervisor.adapters += qemu_keep.c qemu_visit.c qemu_usage.c
+hypervisor.adapters += qemu_keep.c qemu_visit.c qemu_ping.c qemu_usage.c
 hypervisor.units += keys
 hypervisor.adapters += qemu_change.c qemu_wire.c qemu_state.c qemu_offers.c
 hypervisor.units += machines

@@ -39,6 +39,7 @@ enum spec_cache { SPEC_CACHE_NONE, SPEC_WRITEBACK, SPEC_WRITETHROUGH, SPEC_DIREC
 enum spec_model { SPEC_VIRTIO_NET, SPEC_E1000, SPEC_E1000E, SPEC_RTL8139, SPEC_VMXNET3 };
 enum spec_link { SPEC_LINK_UP, SPEC_LINK_DOWN };
 enum spec_firmware { SPEC_BIOS, SPEC_UEFI };
+enum spec_silence { SPEC_SILENCE_CRASH, SPEC_SILENCE_REPORT };
 enum spec_clock { SPEC_UTC, SPEC_LOCAL_TIME };
 
 /* Where a drive or a card sits (spec_place.h). Invariant: a PCI device has either @port or @address, and other devices have neither. */
@@ -107,6 +108,11 @@ struct guest_spec {
 	VEC(struct spec_disk) cdroms;
 	VEC(struct spec_boot) boot;
 	struct spec_disk uefi_vars, tpm_state;
+
+	/* Since ledger level 7: */
+	bool watchdog;
+	uint32_t agent_timeout_s;	/* how long its agent may be silent; 0: it is not asked */
+	enum spec_silence on_silence;
 };
 
 /*
@@ -122,7 +128,7 @@ void spec_print(const struct guest_spec *spec, struct buf *out);
 void spec_free(struct guest_spec *spec);
 void spec_freep(struct guest_spec **spec);
 struct guest_spec *spec_copy(const struct guest_spec *spec);
-/* The first ledger level whose agents can read what spec_print writes: 4 or 6. */
+/* The first ledger level whose agents can read what spec_print writes: 4, 6 or 7. */
 unsigned spec_level(const struct guest_spec *spec);
 
 /* The drives that have a volume, counted from 0: disks, media, UEFI variables, TPM state. NULL behind the last. */

@@ -58,6 +58,7 @@ const struct spec_key spec_nic_keys[] = {
 };
 
 const struct spec_key spec_keys[] = {
+	TOP(agent_timeout_s, number, .max = 24 * 3600),
 	KEY_AS("balloon", guest_spec, no_balloon, unless),
 	TOP(boot, boot, .max = SPEC_BOOT_MAX),
 	TOP(cdroms, cdroms, .max = SPEC_CDROMS_MAX),
@@ -81,6 +82,7 @@ const struct spec_key spec_keys[] = {
 	TOP(on_crash, choice, ALWAYS, WORDS("stop", "restart")),
 	TOP(on_poweroff, choice, ALWAYS, WORDS("stop", "restart")),
 	TOP(on_reboot, choice, ALWAYS, WORDS("stop", "restart")),
+	TOP(on_silence, choice, WORDS("crash", "report")),
 	TOP(os, word),
 	TOP(ports, number, RANGE(1, SPEC_PORTS_MAX)),
 	TOP(resources, resources, FIRST),
@@ -97,6 +99,7 @@ const struct spec_key spec_keys[] = {
 	TOP(vcpus, number, FIRST, RANGE(1, 255)),
 	TOP(vcpus_max, number, RANGE(1, 255)),
 	TOP(vnc, flag, ALWAYS),
+	TOP(watchdog, flag),
 	{ 0 },
 };
 

@@ -19,6 +19,8 @@ static void take_notes(struct guest_spec *now, const struct guest_spec *wanted)
 	STRCPY(now->os, wanted->os);
 	now->on_poweroff = wanted->on_poweroff;
 	now->on_crash = wanted->on_crash;
+	now->on_silence = wanted->on_silence;
+	now->agent_timeout_s = now->guest_agent ? wanted->agent_timeout_s : 0;
 	now->stop_timeout_s = wanted->stop_timeout_s;
 	now->restart_max = wanted->restart_max;
 	now->restart_window_s = wanted->restart_window_s;

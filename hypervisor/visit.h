@@ -11,7 +11,8 @@
 
 #define VISIT_SCREEN_MAX (7 * 1024 * 1024) /* bytes of a picture; a reply holds it in hex */
 
-enum visit_kind { VISIT_KEYS, VISIT_SCREEN, VISIT_USAGE, VISIT_KIND_MAX };
+/* PING: the guest's agent is asked for a sign of life. Only -ENODATA says that it gave none within a second. */
+enum visit_kind { VISIT_KEYS, VISIT_SCREEN, VISIT_USAGE, VISIT_PING, VISIT_KIND_MAX };
 
 /* What a process has used since its start. Agents exchange these by position: add at the end. */
 enum counter {

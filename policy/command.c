@@ -127,6 +127,7 @@ uint32_t command_level(const struct command *c)
 		c->kind >= 0 && c->kind < COMMAND_KIND_MAX ? kinds[c->kind].level : 0,
 		record_level(&command_record, c),
 		c->guest ? record_level(&guest_record, c->guest) : 0,
+		c->guest ? c->guest->spec_level : 0,
 		c->policy ? policy_level(c->policy) : 0,
 		is_new_pool(c) ? 4 : 0,
 		c->kind == CMD_POOL_DEFINE && !strcmp(c->detail, COPIES_BACKEND) ? 6 : 0,

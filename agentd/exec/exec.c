@@ -338,6 +338,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	space_watch(x);
 	watch_pools(x);
 	offers_watch(x);
+	pulse_watch(x);
 	carry_sweep(x);
 	devices_watch(x);
 	devices_confirm(x);
@@ -382,6 +383,7 @@ struct exec *exec_new(const struct exec_conf *conf)
 	x->jobs = map_new(NULL);
 	x->backups = map_new(free);
 	x->ended = map_new(free);
+	x->pulses = map_new(free);
 	x->kept = map_new(free);
 	x->taken_down = map_new(free);
 	x->confirmed = map_new(free);
@@ -409,6 +411,8 @@ void exec_free(struct exec *x)
 	env_cancel(&x->conf.env, &x->remap);
 	env_cancel(&x->conf.env, &x->keeper_timer);
 	map_free(x->kept);
+	env_cancel(&x->conf.env, &x->pulse_timer);
+	map_free(x->pulses);
 	env_cancel(&x->conf.env, &x->offers_timer);
 	space_free(x);
 	devices_free(x);

@@ -140,6 +140,8 @@ struct exec {
 		bool busy;
 		struct mono next;	/* the same one not before */
 	} sweep;
+	struct map *pulses;		/* guest -> struct pulse */
+	struct env_timer *pulse_timer;
 	struct map *locks;		/* pool -> struct lock */
 };
 
@@ -197,6 +199,9 @@ bool node_down_took_before(const struct exec *x, const char *guest, uint64_t epo
 enum end_cause node_down_cause(const struct exec *x);
 void node_down_follow(struct exec *x);		/* the majority can be reached: it hears that this node is shut down */
 void node_down_free(struct exec *x);
+
+/* pulse.c */
+void pulse_watch(struct exec *x);		/* for as long as a guest here may have an agent_timeout_s */
 
 /* unfence.c */
 void unfence_follow(struct exec *x);

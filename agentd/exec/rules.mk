@@ -11,3 +11,5 @@ test_place.may := arena
 test_marks.may := arena
 exec.units += levels
 test_levels.may := arena
+exec.units += pulse
+test_pulse.may := arena

@@ -187,6 +187,7 @@ static void read_small_devices(struct draft *d, struct item *devices)
 		{ "graphics", "", "*", "vnc", "vnc" },
 		{ "input", "@type", "tablet", "tablet", "usb" },
 		{ "channel", "target/@name", "org.qemu.guest_agent.0", "guest_agent", "unix" },
+		{ "watchdog", "@model", "i6300esb", "watchdog", "reset" },
 		{ "tpm", "backend/@type", "emulator", "tpm", "tpm-tis|tpm-crb" },
 	};
 

@@ -123,6 +123,7 @@ static void write_devices(const json_t *guest, struct item *devices)
 		WORDS("channel/@type", "guest_agent", "unix=true"),
 		WORDS("channel/target/@type", "guest_agent", "virtio=true"),
 		WORDS("channel/target/@name", "guest_agent", "org.qemu.guest_agent.0=true"),
+		WORDS("watchdog/@model", "watchdog", "i6300esb=true"),
 		WORDS("tpm/backend/@type", "tpm", "emulator=true"),
 		WORDS("tpm/backend/@version", "tpm", "2.0=true"),
 		{ 0 },
