@@ -40,7 +40,7 @@ def _complete(build: Path, tmp_path: Path):
 
 
 @pytest.mark.parametrize("line, words", [
-    ("domus gu", {"guest"}),
+    ("domus gu", {"guard", "guest"}),
     ("domus guest st", {"start", "stay", "stop"}),
     ("domus guest start ", {"web1", "web2"}),
     ("domus guest start web1 ", {"web1", "web2"}),

@@ -150,7 +150,7 @@ def test_before_the_cluster(plain: Lab) -> None:
             continue
         done = plain.nodes[0].exec("domus", *f"{verb} {arguments}".split(), check=False)
         said = done.stdout + done.stderr
-        assert re.search("no cluster|no such|no (pool|volume)|none of this name|is there|not seen here yet", said), f"{verb}: {said}"
+        assert re.search("no cluster|no such|no (pool|volume|recipient)|none of this name|is there|not seen here yet", said), f"{verb}: {said}"
 
 
 def test_one_node(plain: Lab) -> None:
