@@ -118,11 +118,19 @@ static const char *value_of(const struct params *p, const char *const names[2])
 	return "";
 }
 
+/* Under either name of the key. */
+static const char *value_like(const struct params *p, const char *key)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(outlet_keys); i++)
+		if (!strcmp(key, outlet_keys[i][0]) || !strcmp(key, outlet_keys[i][1]))
+			return value_of(p, outlet_keys[i]);
+	return value_of(p, (const char *const[]){ key, key });
+}
+
 static bool has_all_of(const struct params *a, const struct params *b)
 {
 	for (size_t i = 0; i < b->n; i++)
-		if (strcmp(value_of(a, (const char *const[]){ b->v[i].key, b->v[i].key }),
-			   b->v[i].value) != 0)
+		if (strcmp(value_like(a, b->v[i].key), value_like(b, b->v[i].key)) != 0)
 			return false;
 	return true;
 }

@@ -152,6 +152,10 @@ static void test_same_outlet(void **state)
 		assert_true((other == n) == cases[i].same);
 	}
 	assert_null(device_sharer(a->m, 2, "fence_apc", n->fence_params.v, n->fence_params.n));
+	vec_remove(&n->fence_params, 0); /* a device without an address */
+	assert_ptr_equal(
+		device_sharer(a->m, 1, "fence_apc", &(struct fence_conf_param){ "port", "3" }, 1),
+		n);
 	arena_free(a);
 }
 
