@@ -7,6 +7,7 @@
 #include "base/program.h"
 #include "policy/text.h"
 
+#include <stdio.h>
 #include <sys/stat.h>
 #include <time.h>
 
@@ -156,7 +157,28 @@ static int check_params(const struct recipient *r, struct err *ret_err)
 			       r->program, keys[0], keys[1], keys[2]);
 	if (url && strncmp(url, "https://", 8) && strncmp(url, "http://", 7))
 		return err_set(ret_err, -EINVAL, "the url must begin with https:// or http://");
+	if (url && strpbrk(url, " \t"))
+		return err_set(ret_err, -EINVAL,
+			       "the url holds a space, maybe at its end: remove it, or write %%20");
 	return 0;
+}
+
+/* The kernel would only say that there is no such file. */
+static int check_first_line(const char *path, struct err *ret_err)
+{
+	FILE *f = fopen(path, "re");
+	char line[256];
+	bool read = f && fgets(line, sizeof(line), f);
+
+	if (f)
+		fclose(f);
+	if (read &&
+	    (!strncmp(line, "\177ELF", 4) || (!strncmp(line, "#!", 2) && !strchr(line, '\r'))))
+		return 0;
+	return err_set(ret_err, -EINVAL,
+		       "%s cannot run: a script begins with #!, and has neither a BOM nor the line "
+		       "ends of Windows",
+		       path);
 }
 
 int letter_check(const struct recipient *r, struct err *ret_err)
@@ -176,7 +198,7 @@ int letter_check(const struct recipient *r, struct err *ret_err)
 			ret_err, -EINVAL,
 			"%s would run as root, but others can change it: chown root, chmod go-w",
 			path);
-	return 0;
+	return check_first_line(path, ret_err);
 }
 
 int letter_send(const struct letter *l, const struct children *children, child_done_fn *done,

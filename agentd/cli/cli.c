@@ -7,6 +7,7 @@
 #include "phrasebook.h"
 #include "several.h"
 #include "text.h"
+#include "base/meant.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
@@ -406,6 +407,17 @@ static int run_verb(struct cli *cli, const struct cli_noun *noun)
 }
 
 /* "help", "help NOUN", or --help alone. */
+static int refuse_noun(struct cli *cli, const char *word)
+{
+	struct meant meant = meant_begin(word, strlen(word));
+
+	for (const struct cli_noun *noun = cli_nouns; noun->name; noun++)
+		meant_try(&meant, noun->name);
+	if (meant.best)
+		return cli_error(cli, EXIT_USAGE, "unknown command \"%s\": did you mean \"%s\"?", word, meant.best);
+	return usage_error(cli, "unknown command", word);
+}
+
 static int run_help(struct cli *cli)
 {
 	const char *word = cli->n_args > 1 ? cli->args[1] : NULL;
@@ -432,7 +444,7 @@ static int run(struct cli *cli)
 	if (!word ? cli->options[OPT_HELP] != NULL : strcmp(word, "help") == 0)
 		return run_help(cli);
 	if (word)
-		return usage_error(cli, "unknown command", word);
+		return refuse_noun(cli, word);
 	cli_help(cli->io->err);
 	return EXIT_USAGE;
 }

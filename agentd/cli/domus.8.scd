@@ -57,6 +57,7 @@ Options may stand anywhere after the noun.
 *status --exit-code*
 	For Nagios, Icinga and their like: one line with the worst problem, and other exit statuses than all other commands have. *0*: all is well. *1*: a node is absent, or not armed while the guard is on; the cluster is
 	disarmed; or there is an alarm. *2*: this node has no majority, or a guest is lost, held, recovering, frozen, stopped by its disk, or waits for its start. *3*: the agent gives no status.
+	*--json* adds _health_: {grade, problems}.
 
 *alert set* _NAME_ *mail*|*webhook*|_PROGRAM_ [_KEY_=_VALUE_|_KEY_=@_FILE_]..., *alert remove* _NAME_, *alert list*, *alert test* [_NAME_]
 	Who is told when a node is lost, fencing fails, a guest is given up or a pool is full: see *domus-alerts*(7).

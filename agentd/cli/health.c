@@ -6,11 +6,13 @@
 #include "text.h"
 
 enum grade { GRADE_OK, GRADE_WARNING, GRADE_CRITICAL, GRADE_UNKNOWN };
+static const char *const grade_names[] = { "OK", "WARNING", "CRITICAL" };
 
 struct health {
 	enum grade grade;
 	struct line worst; /* the first problem of that grade */
-	size_t problems, online, running;
+	json_t *all;       /* the problems' texts */
+	size_t online, running;
 };
 
 /* States of nodes and of guests. What people have ordered, and what is under way, is no problem. */
@@ -34,7 +36,8 @@ static enum grade grade_of(const char *state)
 
 static void note(struct health *h, enum grade grade, const char *text)
 {
-	h->problems += grade != GRADE_OK;
+	if (grade != GRADE_OK)
+		json_array_append_new(h->all, json_string(text));
 	if (grade <= h->grade)
 		return;
 	h->grade = grade;
@@ -79,42 +82,26 @@ static void judge_status(struct health *h, const struct reply *r)
 		note(h, GRADE_WARNING, "the cluster is disarmed");
 }
 
-/* An agent without this method has no guard. */
-static void judge_guard(struct health *h, struct cli *cli)
-{
-	_cleanup_(reply_clear) struct reply r = { 0 };
-	json_t *node;
-	size_t i;
-
-	if (client_call(&cli->client, METHOD_GUARD_STATUS, NULL, &r) != REPLY_OK ||
-	    !cli_bool(r.result, "on"))
-		return;
-	json_array_foreach(json_object_get(r.result, "nodes"), i, node)
-		if (!strcmp(cli_str(node, "state"), "online") &&
-		    !cli_bool(json_object_get(node, "guard"), "armed"))
-			note(h, GRADE_WARNING,
-			     SAY("node ", cli_str(node, "name"), " is not guarded"));
-}
-
 /* A bar would begin the figures. */
 static void print_line(struct cli *cli, struct health *h)
 {
-	static const char *const words[] = { "OK", "WARNING", "CRITICAL" };
 	_cleanup_(buf_free) struct buf text = { 0 };
+	size_t problems = json_array_size(h->all);
 
 	for (char *bar; (bar = strchr(h->worst.text, '|'));)
 		*bar = '/';
-	text_safe(&text, h->problems ? h->worst.text : "all is as wanted");
-	if (h->problems > 1)
-		buf_printf(&text, " (and %zu more)", h->problems - 1);
+	text_safe(&text, problems ? h->worst.text : "all is as wanted");
+	if (problems > 1)
+		buf_printf(&text, " (and %zu more)", problems - 1);
 	fprintf(cli->io->out, "DOMUS %s - %s | nodes_online=%zu guests_running=%zu problems=%zu\n",
-		words[h->grade], buf_cstr(&text), h->online, h->running, h->problems);
+		grade_names[h->grade], buf_cstr(&text), h->online, h->running, problems);
 }
 
 int health_run(struct cli *cli)
 {
 	_cleanup_(reply_clear) struct reply r = { 0 };
-	struct health h = { 0 };
+	json_auto_t *all = json_array();
+	struct health h = { .all = all };
 
 	if (cli_call(cli, METHOD_STATUS, NULL, &r)) {
 		if (!cli_flag(cli, OPT_JSON))
@@ -123,7 +110,9 @@ int health_run(struct cli *cli)
 		return GRADE_UNKNOWN;
 	}
 	judge_status(&h, &r);
-	judge_guard(&h, cli);
+	json_object_set_new(
+		r.result, "health",
+		json_pack("{s:s, s:O}", "grade", grade_names[h.grade], "problems", all));
 	if (!cli_json(cli, &r))
 		print_line(cli, &h);
 	return h.grade;

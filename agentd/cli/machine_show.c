@@ -79,10 +79,13 @@ static void show_devices(struct cli *cli, const char *kind, const json_t *list)
 
 void machine_show(struct cli *cli, const json_t *g)
 {
-	static const char *const keys[] = { "os",         "machine",  "firmware",  "secure_boot",
-					    "tpm",        "boot",     "vcpus_max", "memory_max_mib",
-					    "balloon",    "tablet",   "serials",   "clock",
-					    "cloud_init", "hostname", NULL };
+	static const char *const keys[] = {
+		"os",         "machine",  "firmware",  "secure_boot",
+		"tpm",        "boot",     "vcpus_max", "memory_max_mib",
+		"balloon",    "tablet",   "serials",   "clock",
+		"cloud_init", "hostname", "watchdog",  "agent_timeout_s",
+		"on_silence", NULL
+	};
 	_cleanup_(buf_free) struct buf machine = { 0 }, pending = { 0 };
 	const json_t *spec = json_object_get(g, "spec"), *lack;
 	size_t i;

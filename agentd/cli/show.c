@@ -117,6 +117,16 @@ static void cell_memory(struct text_table *t, const json_t *node)
 		text_cellf(t, "%" PRId64 "/%" PRId64 " MiB", used, has);
 }
 
+static void cell_fencing(struct text_table *t, const json_t *node)
+{
+	const char *agent = cli_str(node, "fence_agent");
+
+	if (cli_bool(json_object_get(node, "guard"), "armed"))
+		text_cellf(t, "%s%sguard", agent, *agent ? ", " : "");
+	else
+		text_cell(t, agent);
+}
+
 void show_nodes(struct cli *cli, const json_t *nodes)
 {
 	static const char *const headers[] = {
@@ -135,7 +145,7 @@ void show_nodes(struct cli *cli, const json_t *nodes)
 		text_cell(&t, buf_cstr(&state));
 		text_cellf(&t, "%" PRId64, cli_int(node, "guests"));
 		cell_memory(&t, node);
-		text_cell(&t, cli_str(node, "fence_agent"));
+		cell_fencing(&t, node);
 	}
 	if (i)
 		text_table_print(&t, cli->io->out);

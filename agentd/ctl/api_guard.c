@@ -92,6 +92,21 @@ const char *api_guest_state(struct api *api, const struct guest *g)
 	return guest_state_text(g->state);
 }
 
+static void node_alarm(const struct model *m, const struct node *n, int64_t now_us, struct jsonw *j)
+{
+	int64_t left_s = (n->away_until_us - now_us) / US_PER_S;
+
+	if (guard_is_awaited(m, n) && left_s > 0)
+		jsonw_str(j, SAY(n->name, " has left in order: unless it is back within ",
+				 NUM(left_s), " s, its guests freeze and start elsewhere"));
+	else if (guard_is_awaited(m, n))
+		jsonw_str(j, SAY(n->name, " is ", node_state_text(n->state),
+				 ": its guests start elsewhere after ", guard_wait_text(n).text));
+	else if (m->guard.on && !m->disarmed.index && node_online(n) && !n->arbiter &&
+		 !n->terms.lease_ms && n->terms.text[0])
+		jsonw_str(j, SAY(n->name, " is not guarded: ", n->terms.text));
+}
+
 void api_guard_alarms(const struct model *m, const struct engine_status *s, struct jsonw *j)
 {
 	struct map_iter it = { 0 };
@@ -102,10 +117,7 @@ void api_guard_alarms(const struct model *m, const struct engine_status *s, stru
 			  SAY(s->node_name, " is frozen: its guests stand still until the majority "
 					    "answers, and may run on other nodes by now"));
 	while ((n = map_next(m->nodes, &it)))
-		if (guard_is_awaited(m, n) && !n->terms.away_s)
-			jsonw_str(j, SAY(n->name, " is ", node_state_text(n->state),
-					 ": its guests start elsewhere after ",
-					 guard_wait_text(n).text));
+		node_alarm(m, n, s->clock_us, j);
 }
 
 void check_guard(const struct check_facts *f, findings *ret)

@@ -77,7 +77,11 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 {
 	const struct model *m = engine_model(api->engine);
 	const struct reason *last = g->reasons.n ? &g->reasons.v[g->reasons.n - 1] : NULL;
+	const char *state = api_guest_state(api, g);
+	static const struct reason frozen = { .text = "its node has no majority; it may run elsewhere by now" };
 
+	if (!strcmp(state, "frozen"))
+		last = &frozen;
 	api_backups_json(j, g);
 	api_memory_json(j, g);
 	jsonw_kv_str(j, "desired", desired_text(g->desired));
@@ -95,7 +99,7 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_kv_str(j, "reason", last ? last->text : "");
 	jsonw_kv_str(j, "resource", g->resource.name[0] ? g->resource.name : NULL);
 	jsonw_kv_i64(j, "since_us", last ? last->time_us : 0);
-	jsonw_kv_str(j, "state", api_guest_state(api, g));
+	jsonw_kv_str(j, "state", state);
 	jsonw_kv_u64(j, "vcpus", g->vcpus);
 	api_node_json(j, "wanted_node", m, g->wanted_node);
 	jsonw_kv_bool(j, "wants_move", g->wants_move);

@@ -57,7 +57,7 @@ static void node_json(struct api *api, const struct node *n, bool whole, struct 
 	jsonw_kv_str(j, "fence_agent", n->fence_agent[0] ? n->fence_agent : NULL);
 	jsonw_kv_bool(j, "fence_wanted", n->fence_wanted);
 	jsonw_kv_str(j, "going", n->going ? going_text(n->going) : NULL);
-	if (whole)
+	if (whole || m->guard.on)
 		api_guard_json(m, n, j);
 	jsonw_kv_u64(j, "guests", guests_on(m, n->id));
 	jsonw_kv_u64(j, "id", n->id);

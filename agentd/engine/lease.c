@@ -94,9 +94,8 @@ static void tell_thaw(struct engine *e)
 	struct err err;
 
 	STRCPY(c.name, model_node_name(state_model(e->state), e->node));
-	STRCPY(c.text,
-	       SAY("was frozen for about ", NUM(us / US_PER_S + 1),
-		   " s, since the majority did not answer: the guests that it still owns go on"));
+	STRCPY(c.text, SAY("was frozen for about ", NUM(us / US_PER_S + 1),
+			   " s, since the majority did not answer"));
 	engine_propose(e, &c, &err);
 	e->sync = true;
 }

@@ -58,7 +58,7 @@ An update, restart or stop of the agent
 	The node keeps its guests for two minutes. Drain it first if the agent is to stay away for longer.
 
 A restart of corosync
-	The same, for 30 seconds.
+	The same, for 30 seconds, if systemctl or *corosync-cfgtool -H* ends it. After a signal corosync tells nobody.
 
 A reboot of the host
 	domus-node-shutdown.service empties the node. Nobody waits for a node that owns nothing.

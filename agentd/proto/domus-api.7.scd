@@ -66,7 +66,7 @@ NODE
 	{name, id, state, drain, since_us, guests, memory_mib, memory_used_mib, cpus, leader, facts, silent, incarnation, fence_agent, fence_wanted, proof, version,
 	arbiter, going, successor, shutdown}.
 	_going_ is null, or leaves, removed or replaced: a voter that is to be none. _shutdown_ is null, or migrate, stop or wait: what becomes of its guests.
-	node.show adds _guard_, as guard.status has it.
+	node.show adds _guard_, as guard.status has it; so do lists while the guard is on.
 
 GUEST
 	{name, state, desired, node, memory_mib, vcpus, wants_move, wanted_node, since_us, drains_again_us, reason, ready, move, manager, resource}.

@@ -24,7 +24,7 @@ struct line apply_lost_text(const struct model *m, const struct node *n)
 	if (n->away_until_us > m->time_us)
 		return line_join((const char *const[]){ n->name, " said that it is back soon, and keeps its guest until then", NULL });
 	if (guard_proves(n) && !node_online(n))
-		return line_join((const char *const[]){ n->name, " is ", how, ": without another proof, its guard's expiry is awaited for ", guard_wait_text(n).text, NULL });
+		return line_join((const char *const[]){ n->name, " is ", how, ": the wait for its guard is ", guard_wait_text(n).text, NULL });
 	if (n->fence_agent[0] && !device_proves(n))
 		none[3] = " and its fence device proves nothing: power it off and say: domus node confirm-off ";
 	return line_join(device_proves(n) ? device : none);

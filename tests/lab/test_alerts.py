@@ -43,6 +43,11 @@ def test_mail_and_webhook(cluster: Cluster) -> None:
     assert "sesame" not in json.dumps([cluster.ask(*verb.split()) for verb in ("alert list", "events", "export", "status")])
     for name in ("admins", "chat"):
         cluster.ask("alert", "remove", name)
+    assert "a space" in refusal(lambda: cluster.ask("alert", "set", "chat", "webhook", "url=http://127.0.0.1/ ")).text
+    mail.program.chmod(0o755)
+    for saved in (b"#!/bin/sh\r\n", b"\xef\xbb\xbf#!/bin/sh\n"):
+        mail.program.write_bytes(saved)
+        assert "Windows" in refusal(lambda: cluster.ask("alert", "set", "own", str(mail.program))).text
 
 
 def test_the_leader_is_lost(cluster: Cluster) -> None:
@@ -55,6 +60,7 @@ def test_the_leader_is_lost(cluster: Cluster) -> None:
     other = cluster.others(lost)[0].name
     cluster.ask("alert", "set", "pager", str(inbox.program), "key=a $b")
     assert health(other) == (0, "DOMUS OK - all is as wanted | nodes_online=3 guests_running=0 problems=0\n")
+    assert cluster.ask("status", "--exit-code")["health"] == {"grade": "OK", "problems": []}
     cluster.lab.isolate(lost)
     assert inbox.wait("node-lost")["params"] == {"key": "a $b"}
     assert health(other)[0] == 1 and f"WARNING - node {lost} is lost" in health(other)[1]
