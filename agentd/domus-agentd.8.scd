@@ -32,7 +32,7 @@ is away they are not watched; the rest of the cluster waits 30 seconds for it, t
 	Where fence agents are found. Default: /usr/sbin.
 
 *--secrets-dir* _DIR_
-	Passwords and certificates for servers. Default: /etc/domus.
+	Passwords and certificates for servers, and the program of *domus-update*(7). Default: /etc/domus.
 
 *--accel* *auto*|*kvm*|*tcg*
 	How guests run. auto finds out once per boot whether KVM can run a stock guest. Default: auto.

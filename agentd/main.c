@@ -22,6 +22,7 @@
 #include "storage/drbd.h"
 #include "storage/lvm.h"
 #include "store/store.h"
+#include "update/updater.h"
 
 #include <limits.h>
 #include <signal.h>
@@ -55,6 +56,8 @@ struct agent {
 	struct engine *engine;
 	struct ctl *ctl;
 	struct messenger *messenger;
+	struct updater *updater;
+	struct id incarnation;
 	struct env_timer *leaving, *listening;
 	bool ends;
 	int status;
@@ -179,6 +182,7 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	if (store_open(a->options.state_dir, &a->env, a->loop, &a->store, ret_err) < 0 ||
 	    incarnation_read(a->options.run_dir, &a->env, &conf.incarnation, ret_err) < 0)
 		return ret_err->code;
+	a->incarnation = conf.incarnation;
 	open_guard(a);
 	a->engine = engine_new(&conf);
 	a->side = corosync_side_new(a->loop);
@@ -226,6 +230,17 @@ static void goodbye_said(void *ctx)
 		corosync_end_allow(a->corosync_end);
 }
 
+static void open_updater(struct agent *a, const struct children *children)
+{
+	struct updater_conf conf = { .incarnation = a->incarnation };
+
+	find_helper("domus-update-job", conf.runner);
+	find_helper("domus-update-apt", conf.usual);
+	snprintf(conf.site, sizeof(conf.site), "%s/update", a->options.secrets_dir);
+	snprintf(conf.folder, sizeof(conf.folder), "%s/update", a->options.run_dir);
+	a->updater = updater_new(&conf, &a->env, children, a->engine);
+}
+
 static int run(struct agent *a, struct err *ret_err)
 {
 	struct children children = child_runner_children(a->children);
@@ -247,6 +262,7 @@ static int run(struct agent *a, struct err *ret_err)
 	a->corosync_end = corosync_end_new(a->loop, corosync_ending, a);
 	engine_start(a->engine, &parts, &news, a);
 	a->messenger = messenger_new(&a->env, &children, a->engine);
+	open_updater(a, &children);
 	loop_run(a->loop);
 	return 0;
 }
@@ -254,6 +270,7 @@ static int run(struct agent *a, struct err *ret_err)
 /* The surroundings go first, so that nothing comes up any more; then those who listened. */
 static void close_parts(struct agent *a)
 {
+	updater_free(a->updater);
 	messenger_free(a->messenger);
 	ctl_free(a->ctl);
 	corosync_side_free(a->side);

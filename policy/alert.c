@@ -24,6 +24,7 @@ static const char *const alert_kind_names[ALERT_KIND_MAX] = {
 	[ALERT_COPY_STALE] = "copy-stale",
 	[ALERT_CUT_OFF] = "cut-off",
 	[ALERT_FROZEN] = "frozen",
+	[ALERT_UPDATE_STOPPED] = "update-stopped",
 };
 TABLE_DEFINE(alert_kind, enum alert_kind, ALERT_KIND_MAX)
 

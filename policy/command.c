@@ -91,6 +91,10 @@ static const struct field command_rows[] = {
 	ROW(75, U32, command, retries, .since = 7),
 	ROW(76, U32, command, delay_s, .since = 7),
 	ROW(77, U32, command, patience_s, .since = 7),
+	ENUM(78, command, step, HOST_STEP_MAX, host_step_text, .since = 8),
+	ROW(79, BOOL, command, update.dry_run, .since = 8),
+	ROW(80, BOOL, command, update.only_domus, .since = 8),
+	ENUM(81, command, update.reboots, REBOOTS_MAX, reboots_text, .since = 8),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

@@ -84,6 +84,8 @@ struct command {
 	uint32_t mib_per_s, streams;
 	bool freezes;			/* CMD_VOLUME_CLONE; since level 6 */
 	uint32_t daily, weekly, monthly;	/* CMD_BACKUP_SCHEDULE; since level 6 */
+	struct update_wish update;	/* CMD_UPDATE_BEGIN; since level 8, as the next one */
+	enum host_step step;		/* CMD_UPDATE_STEP */
 	char *policy;			/* CMD_POLICY_SET: owned */
 };
 

@@ -254,3 +254,16 @@ COMMAND(ALERT_SENT, alert_sent, "alert-sent", 7, "name node epoch ok text")
 COMMAND(ALERT_DUE, alert_due, "alert-due", 7, "")
 /* executors; the guest seems to hang, and its definition wants only a report */
 COMMAND(REPORT_HUNG, report_hung, "report-hung", 7, "name epoch text")
+
+/* ---- updates of the hosts ---- */
+
+/* people; text: names of nodes, by commas, or "" for all. It resumes an update that has stopped */
+COMMAND(UPDATE_BEGIN, update_begin, "update-begin", 8,
+	"text update.dry_run update.only_domus update.reboots")
+COMMAND(UPDATE_CANCEL, update_cancel, "update-cancel", 8, "")
+/* policy; epoch: the update's revision. The present step again only notes what the host waits for */
+COMMAND(UPDATE_STEP, update_step, "update-step", 8, "node incarnation epoch step")
+/* policy; epoch: likewise; reason: the trouble, unless ok */
+COMMAND(UPDATE_END, update_end, "update-end", 8, "epoch ok")
+/* agents; epoch: the index of the host's step; size: its needs; text: its packages, or what failed */
+COMMAND(REPORT_UPDATE, report_update, "report-update", 8, "node epoch ok size text")

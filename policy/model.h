@@ -12,6 +12,7 @@
 #include "policy/fact.h"
 #include "policy/model_alert.h"
 #include "policy/model_fence.h"
+#include "policy/model_update.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -607,6 +608,7 @@ struct model {
 	VEC(struct policy_version) policies;	/* the newest last: that one is in force */
 	struct rules *rules;		/* made of its text (model_take_rules); owned; NULL: none */
 	struct model_forced forced;
+	struct update update;		/* since level 8 */
 	VEC(struct recipient) recipients;	/* of alerts; since level 7 */
 	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
 	uint64_t index;			/* of the last entry applied */

@@ -27,6 +27,7 @@ enum alert_kind {
 	ALERT_COPY_STALE,
 	ALERT_CUT_OFF,
 	ALERT_FROZEN,
+	ALERT_UPDATE_STOPPED, /* since level 8 */
 	ALERT_KIND_MAX,
 	ALERT_KIND_INVALID = -1
 };

@@ -490,6 +490,26 @@ static const struct field recipient_rows[] = {
 };
 static const struct record_type recipient_record = RECORD(recipient, recipient_rows);
 
+/* ---- updates ---- */
+
+static const struct field update_host_rows[] = {
+	ROW(1, BOOL, update_host, changed),
+	ROW(2, BOOL, update_host, drained),
+	ROW(3, BOOL, update_host, guarded),
+	ROW(4, U64, update_host, index),
+	ROW(5, U64, update_host, installed),
+	ROW(6, U32, update_host, needs),
+	ROW(7, U32, update_host, node, ALWAYS),
+	TEXT(8, update_host, packages),
+	ENUM(9, update_host, step, HOST_STEP_MAX, host_step_text, ALWAYS),
+};
+static const struct record_type update_host_record = RECORD(update_host, update_host_rows);
+
+static const struct field update_guest_rows[] = {
+	TEXT(1, update_guest, name, ALWAYS),
+};
+static const struct record_type update_guest_record = RECORD(update_guest, update_guest_rows);
+
 /* ---- the model ---- */
 
 static const struct field event_rows[] = {
@@ -588,6 +608,18 @@ static const struct field model_rows[] = {
 	ROW(3, U64, model, term, ALWAYS),
 	ROW(4, I64, model, time_us, ALWAYS),
 	ROW(159, I64, model, uneven_us),
+	ROW(200, BOOL, model, update.cancels, .since = 8),
+	LIST(201, model, update.guests, RECORDS_MAX, update_guest_record, .since = 8),
+	LIST(202, model, update.hosts, RECORDS_MAX, update_host_record, .since = 8),
+	ROW(203, U64, model, update.index, .since = 8),
+	ROW(204, U64, model, update.revision, .since = 8),
+	ROW(205, I64, model, update.since_us, .since = 8),
+	ENUM(206, model, update.state, UPDATE_STATE_MAX, update_state_text, .since = 8),
+	ROW(207, BOOL, model, update.touched, .since = 8),
+	TEXT(208, model, update.why, .since = 8),
+	ROW(209, BOOL, model, update.wish.dry_run, .since = 8),
+	ROW(210, BOOL, model, update.wish.only_domus, .since = 8),
+	ENUM(211, model, update.wish.reboots, REBOOTS_MAX, reboots_text, .since = 8),
 	MAP(160, volumes, volume_record, put_volume),
 };
 const struct record_type model_record = RECORD(model, model_rows);

@@ -46,3 +46,5 @@ policy.units += apply_machine
 test_apply_machine.may := arena
 policy.units += saved_memory
 test_saved_memory.may := arena
+policy.units += ha_update
+test_ha_update.may := arena

@@ -3,6 +3,7 @@
 #include "show.h"
 
 #include "base/mem.h"
+#include "cluster_update.h"
 #include "text.h"
 
 #include <inttypes.h>
@@ -66,6 +67,8 @@ const struct cli_verb cli_cluster_verbs[] = {
 	  0 },
 	{ "leave", "[NODE]", 0, 1, OPT(NO_WAIT),
 	  "take this node, or that one, out of the cluster; it must be empty", run_leave, 0 },
+	{ "update", "[NODE...]", 0, -1, OPT(DRY_RUN) | OPT(ONLY_DOMUS) | OPT(REBOOT) | OPT(NO_WAIT) | OPT(FOLLOW) | OPT(CANCEL),
+	  "install new packages on one host after the other, while guests run", cluster_update, 0 },
 	{ 0 }
 };
 

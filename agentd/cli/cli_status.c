@@ -3,6 +3,7 @@
 #include "show.h"
 
 #include "base/mem.h"
+#include "cluster_update.h"
 #include "health.h"
 #include "text.h"
 
@@ -156,6 +157,7 @@ static int show_status(struct cli *cli)
 		heading(cli, &r);
 		forced(cli, json_object_get(r.result, "forced"));
 		disarmed(cli, json_object_get(r.result, "disarmed"));
+		cluster_update_status(cli, json_object_get(r.result, "update"));
 		fputc('\n', cli->io->out);
 		show_nodes(cli, json_object_get(r.result, "nodes"));
 		fputc('\n', cli->io->out);

@@ -84,6 +84,10 @@ Options may stand anywhere after the noun.
 	over restarts too, until somebody says *cluster join* on it. Returns when it is out; an order that
 	was given goes on if the node that carries it out is lost.
 
+*cluster update* [_NODE_...] [*--dry-run*] [*--only-domus*] [*--reboot* _WHEN_] [*--no-wait*] [*--follow*] [*--cancel*]
+	Installs new packages on one host after the other. Guests stay, or leave and come back, as the packages
+	need. It stops at the first trouble; the same command follows or resumes it. See *domus-update*(7).
+
 *check*
 	What is set up unwisely: a ring without encryption, with one link, or with several of which one is used at a time, options of votequorum under which quorate does not mean a majority,
 	timings of the ring, names of nodes that rules cannot use, too few voters, agents of different versions, nodes without a fence device, programs (with their packages), fence agents or pools that this node lacks, a ledger in memory
@@ -691,4 +695,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-alerts*(7), *domus-fencing*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7); *domus-api*(7): the API that stands behind these commands
+*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-alerts*(7), *domus-fencing*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7), *domus-update*(7); *domus-api*(7): the API that stands behind these commands

@@ -197,6 +197,7 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 	api_backup_alarms(api, j);
 	api_alert_alarms(engine_model(api->engine), j);
 	api_copies_alarms(engine_model(api->engine), j);
+	api_update_alarms(engine_model(api->engine), j);
 	pool_alarms(engine_model(api->engine), j);
 	jsonw_array_end(j);
 }
@@ -221,6 +222,7 @@ void api_status(void *ctx, struct call *call)
 	api_nodes_json(api, j);
 	jsonw_key(j, "operations");
 	operations_json(engine_model(api->engine), j);
+	api_update_json(engine_model(api->engine), j);
 	jsonw_object_end(j);
 	call_answer(call);
 }

@@ -92,6 +92,10 @@ void api_guard_json(const struct model *m, const struct node *n, struct jsonw *j
 const char *api_guest_state(struct api *api, const struct guest *g);
 void api_guard_alarms(const struct model *m, const struct engine_status *s, struct jsonw *j);
 
+/* api_update.c: the key "update", while one runs or has stopped. */
+void api_update_json(const struct model *m, struct jsonw *j);
+void api_update_alarms(const struct model *m, struct jsonw *j);
+
 /* The lists that `status` has in it too. */
 void api_alarms_json(struct api *api, struct jsonw *j);
 void api_nodes_json(struct api *api, struct jsonw *j);

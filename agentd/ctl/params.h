@@ -36,6 +36,8 @@ struct params {
 	bool force, later, now, stop, power_on, state, dry_run, arbiter, sparse, shared, thin, brief;
 	bool with_disks, plain;
 	bool softdog;
+	char nodes[1024], reboot[16];
+	bool only_domus;
 	uint64_t level, device, retries, delay_s, patience_s;
 	struct json_t *spec, *text, *data, *facts, *params;	/* borrowed from the request */
 };

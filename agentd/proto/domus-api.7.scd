@@ -62,6 +62,11 @@ CLUSTER
 	_version_ and _level_ are of the agents' messages: spoken now, and by all for good. _forced_ is null or {at, off, index, time_us} of the last
 	ledger.force; _disarmed_ is null or {by, index, time_us}.
 
+UPDATE
+	{state, text, index, dry_run, only_domus, reboot, hosts:[{node, step, packages, guests, empties, installs, reboots, installed, rebooted, needs_reboot}]}.
+	_state_ is none, running, stopped, refused, cancelled or done. _step_ is looking, waiting, emptying, installing, rebooting, filling or done.
+	_empties_, _installs_ and _reboots_ say what is still to come. CLUSTER has the key _update_ while one is running or stopped.
+
 NODE
 	{name, id, state, drain, since_us, guests, memory_mib, memory_used_mib, cpus, leader, facts, silent, incarnation, fence_agent, fence_wanted, proof, version,
 	arbiter, going, successor, shutdown}.

@@ -57,6 +57,14 @@ METHOD(CLUSTER_LEAVE, cluster_leave, "cluster.leave", OPERATE,
        "that node, or the one that is asked; goes on until node.list does not have it",
        MAY(NODE, node))
 
+METHOD(UPDATE_BEGIN, update_begin, "update.begin", ROOT,
+       "begins or resumes an update of the hosts (domus-update(7)); nodes: names, by commas; "
+       "reboot: auto, always or never",
+       MAY(TEXT, nodes), MAY(TEXT, reboot), MAY(BOOL, only_domus), MAY(BOOL, dry_run))
+METHOD(UPDATE_CANCEL, update_cancel, "update.cancel", OPERATE,
+       "ends it, after a host that has begun to install")
+METHOD(UPDATE_SHOW, update_show, "update.show", READ, "UPDATE: the present one, or the last")
+
 METHOD(NODE_LIST, node_list, "node.list", READ, "[NODE]")
 METHOD(NODE_SHOW, node_show, "node.show", READ, "NODE", NEEDS(NODE, node))
 METHOD(NODE_DRAIN, node_drain, "node.drain", OPERATE, "its guests leave it, and it takes none",

@@ -3,6 +3,7 @@
 #include "apply_priv.h"
 
 #include "policy/alert.h"
+#include "policy/update.h"
 
 static struct alert alert_of(const struct model *m, enum alert_kind kind, const char *subject,
 			     const char *text)
@@ -23,6 +24,13 @@ void alert_raise(struct model *m, enum alert_kind kind, const char *subject, con
 }
 
 /* A planned end is no loss, as long as it keeps to its plan. */
+static bool is_rebooted(const struct model *m, const struct node *n)
+{
+	const struct update_host *h = update_host(&m->update, n->id);
+
+	return m->update.state == UPDATE_RUNNING && h && h->step == HOST_REBOOTING;
+}
+
 static bool is_newly_missed(const struct model *m, const struct node *n, int64_t now_us)
 {
 	bool overdue =
@@ -31,7 +39,7 @@ static bool is_newly_missed(const struct model *m, const struct node *n, int64_t
 	if (n->missed || (n->state != NODE_LOST && !overdue) || id_is_none(&n->incarnation) ||
 	    now_us < n->away_until_us)
 		return false;
-	return !(n->shutdown || n->leaving || n->going) || node_matters(m, n);
+	return !(n->shutdown || n->leaving || n->going || is_rebooted(m, n)) || node_matters(m, n);
 }
 
 void alert_follow_node(struct model *m, struct node *n)

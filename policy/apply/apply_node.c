@@ -3,6 +3,7 @@
 #include "apply_priv.h"
 
 #include "policy/device.h"
+#include "policy/update.h"
 
 int apply_cluster_name(struct model *m, const struct command *c, struct err *ret_err)
 {
@@ -85,6 +86,7 @@ static void outdate_reasons(struct model *m, const struct node *n)
 static int set_drain(struct model *m, const struct command *c, bool drain, struct err *ret_err)
 {
 	struct node *n = apply_find_node(m, c->node, ret_err);
+	struct update_host *updated = update_host(&m->update, c->node);
 	struct line why = apply_wanted(c, drain ? "to be drained" : "takes guests again");
 
 	if (!n)
@@ -93,6 +95,8 @@ static int set_drain(struct model *m, const struct command *c, bool drain, struc
 		return err_set(ret_err, -EINVAL,
 			       "%s %s: it is an arbiter, which never has guests",
 			       drain ? "drain" : "activate", n->name);
+	if (updated)
+		updated->drained = false;	/* an update does not undo a person's order */
 	if (n->drain == drain && (drain || !n->shutdown))
 		return 0;
 	n->drain = drain;

@@ -43,6 +43,9 @@ done_fn machine_changed, machine_not_changed, machine_reset, machine_not_reset;
 /* apply_carry.c: just before the owner changes. */
 void carry_hand_over(struct model *m, const struct guest *g);
 
+/* apply_update.c */
+void update_forget(struct model *m);
+
 /* apply_save.c */
 done_fn save_done, save_failed;
 

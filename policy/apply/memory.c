@@ -56,6 +56,7 @@ void model_imported(struct model *m)
 	while ((g = map_next(m->guests, &it)))
 		memory_drop(m, g, "its disks may have changed since the ledger was exported");
 	guard_forget_all(m);
+	update_forget(m);
 }
 
 /* @name NULL: all. */

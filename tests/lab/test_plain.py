@@ -28,6 +28,7 @@ OVF = """<Envelope xmlns="http://schemas.dmtf.org/ovf/envelope/1"><VirtualSystem
 READS: dict[str, tuple[str, set[int]]] = {
     "status": ("", set()),
     "top": ("", set()),
+    "cluster update": ("--follow", set()),
     "node list": ("", set()),
     "node show": ("n1", set()),
     "guest list": ("", set()),

@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import json
 import shutil
-import subprocess
 from pathlib import Path
 from typing import Callable
 
@@ -13,6 +12,7 @@ import pytest
 
 from clusterkit import Cluster
 from labkit import Lab, domus, wait_for
+from updatekit import released_agent
 
 SOURCE = Path(__file__).parents[2]
 RELEASED = "b142009"        # its agents speak version 4
@@ -40,18 +40,8 @@ def keys(value: object, at: str = "") -> set[str]:
 
 @pytest.fixture(scope="module")
 def old_agent(build: Path) -> Path:
-    """The released agent, built once from the project's own history."""
-    folder = build / "released" / RELEASED
-    agent = folder / "build/bin/domus-agentd"
-    if subprocess.run(["git", "-C", SOURCE, "cat-file", "-e", f"{RELEASED}^{{commit}}"], capture_output=True, check=False).returncode:
-        pytest.skip(f"the commit {RELEASED} is not in this checkout's history")
-    if not agent.exists():
-        shutil.rmtree(folder, ignore_errors=True)
-        folder.mkdir(parents=True)
-        archive = subprocess.run(["git", "-C", SOURCE, "archive", RELEASED], capture_output=True, check=True).stdout
-        subprocess.run(["tar", "x", "-C", folder], input=archive, check=True)
-        subprocess.run(["make", "-s", "-j2", "BUILD=build", "build/bin/domus-agentd", "build/bin/domus-dm"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
-    return agent
+    """The agent that was released first."""
+    return released_agent(build, RELEASED)
 
 
 def test_update_under_a_running_guest(make_lab: Callable[..., Lab], old_agent: Path) -> None:
@@ -75,7 +65,7 @@ def test_update_under_a_running_guest(make_lab: Callable[..., Lab], old_agent: P
                 cluster.ask("guest", "migrate", "web1", target)
                 cluster.wait_guest("web1", state="running", node=target)
             assert cluster.page("web1").boot == boot
-    wait_for(lambda: cluster.ask("status")["level"] == 7, 20, "the level does not rise")
+    wait_for(lambda: cluster.ask("status")["level"] == 8, 20, "the level does not rise")
     wait_for(lambda: {device["trust"] for device in cluster.ask("fence", "list")} == {"answers"}, 20, "devices of before are not asked")
     added = cluster.ask("guest", "disk", "add", "web1", "1M")
     assert (added["layout"], added["changed"], len(added["pending"])) == (1, [], 1)
@@ -106,7 +96,7 @@ def test_what_a_released_version_stored(make_lab: Callable[..., Lab]) -> None:
     old = {event["seq"]: event["text"] for event in told("events")["events"]}
     new = {event["seq"]: event["text"] for event in cluster.ask("events", "--after", "0")["events"]}
     assert old.items() <= new.items()
-    wait_for(lambda: cluster.ask("status")["level"] == 7, 20, "the level does not rise")
+    wait_for(lambda: cluster.ask("status")["level"] == 8, 20, "the level does not rise")
     for name, words in ANSWERS.items():
         said = json.loads(lab.node("n1").exec("domus", *words, "--json", check=False).stdout)
         lost = keys(json.loads((STORED / f"json_{name}.json").read_text())) - keys(said)

@@ -14,6 +14,7 @@ static const char outline[] =
 /* All other methods get one record, in which each order has come true. */
 static const char *const answers[][2] = {
 	{ "outline", outline },
+	{ "update.show", "{\"state\":\"done\"}" },
 	{ "guest.console", "{\"here\":true,\"vnc\":\"x.vnc\"}" },
 	{ "guest.screenshot", "{\"png\":\"89504e47\"}" },
 	{ "alert.list", "[{\"name\":\"x\",\"tested\":1}]" },

@@ -1,0 +1,82 @@
+domus-update(7)
+
+# NAME
+
+domus-update - update the hosts of a cluster, one at a time, while guests run
+
+# SYNOPSIS
+
+*domus cluster update* [_NODE_...] [*--dry-run*] [*--only-domus*] [*--reboot* auto|always|never] [*--no-wait*]
+
+*domus cluster update* *--follow* | *--cancel*
+
+# DESCRIPTION
+
+All hosts, or the named ones, look for new packages. Then each host takes its turn, in the order of the node ids:
+
+```
+new on the host                      its guests
+Domus, most other packages           stay
+QEMU, corosync, storage daemons      migrate away, and come back
+kernel, microcode, firmware,         migrate away, and come back
+  or /run/reboot-required is there     after the host's reboot
+```
+
+The update never stops a guest. A node that a person has drained stays drained. A guest for which rules or room forbid the way back stays where it is.
+
+The cluster carries the update out, and the command only watches. So the terminal may close, and its host may reboot. *domus status* shows the present step, and *domus events* all steps.
+
+Agents of one version and of the next work together. The cluster uses what is new when its last host is updated. All agents must know this command: update older ones by hand once.
+
+# OPTIONS
+
+*--dry-run*
+	Fetches the package lists, and shows what each host would do.
+
+*--only-domus*
+	Updates only Domus's packages and what they require.
+
+*--reboot* auto|always|never
+	With _never_, the result names the hosts that still need a reboot.
+
+*--follow*
+	Orders nothing: watches the present update, or shows the last one.
+
+*--cancel*
+	Ends the update. A host that has begun to install or reboot is finished first, unless the update has stopped or you cancel twice. Then that host stays drained, and its program runs to its end.
+
+# TROUBLE
+
+The update does not begin (exit code 4) when
+
+- one of its hosts is absent, or cannot fetch its package lists;
+- the cluster would have no majority without a host;
+- a host has to be emptied, and a guest cannot leave it;
+- such a host holds a replicated volume with a stale copy.
+
+The cluster checks this again before each step, and also that a guarded host is guarded again. It then waits 2 minutes, but 6 hours for copies and busy guests. A host has 15 minutes to look, 2 hours to install, and 30 minutes to reboot.
+
+When a time is over, a program fails, or a guest's migration back fails, the update stops (exit code 1). It raises an alarm and the alert _update-stopped_, and takes no package back. Mend the cause, then say *domus cluster update* again: it goes on with its nodes and options. If a host is gone for good, *domus node remove* it first.
+
+A new agent that does not start is a lost agent: a host that has kept its guests is then fenced, and they start elsewhere. To rule that out, drain one node and update it alone first.
+
+One or two nodes take no orders while an agent restarts. A single node needs its guests stopped for a new QEMU or a reboot. Two nodes refuse reboots: add an arbiter, or say *--reboot never* and reboot by hand.
+
+# THE HOST'S PROGRAM
+
+No command travels between hosts. Each host runs _/etc/domus/update_ if that is there, else *domus-update-apt*. The latter asks nothing, keeps changed configuration files, and removes no package. The arguments are:
+
+*look* all|domus
+	Prints a line for each new package: *keep* _NAME_, *empty* _NAME_ or *reboot* _NAME_. The word *reboot* alone says that a reboot is due anyway.
+
+*install* all|domus keep|empty
+	Installs the packages, and restarts the agent if that is new. With _keep_, guests may run on the host. The program may print the line *reboot*.
+
+*reboot*
+	Begins the reboot.
+
+An exit status other than 0 is a failure. *domus-update-job* runs the program as root in a systemd scope of its own, so that it outlives the agent. The standard error of the last call is in _/run/domus/update/log_.
+
+# SEE ALSO
+
+*domus*(8), *domus-alerts*(7), *domus-guard*(7)
