@@ -43,6 +43,10 @@ Options may stand anywhere after the noun.
 	Asks the agent that was started with this socket suffix, where several run on one host. The
 	environment variable *DOMUS_SOCKET* says the same.
 
+*--host* [_USER_@]_NODE_
+	Stands before the noun. Runs the whole command on that node, by *ssh*(1) or *DOMUS_SSH*. The variable *DOMUS_HOST* says the same. Files and
+	ports are then the node's; the file "-" is the caller's standard input. If ssh fails, the exit status is 255.
+
 *--help*
 	Short help about what stands in front of it.
 

@@ -117,6 +117,7 @@ void cli_help(FILE *f)
 			verb_line(f, n, v);
 	fputs("\nfor all:\n", f);
 	option_lines(f, OPT(JSON) | OPT(SOCKET) | OPT(HELP));
+	fputs("\nFrom another machine, by ssh: domus --host [USER@]NODE NOUN VERB ...\n", f);
 	fputs("\nMore: domus NOUN --help, domus NOUN VERB --help, domus help xl|xm|virsh|qm, man 8 domus\n", f);
 }
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus: the command line of a cluster. */
-#include "cli/cli.h"
+#include "cli/remote.h"
 
 #include <signal.h>
 #include <stdlib.h>
@@ -28,5 +28,5 @@ int main(int argc, char **argv)
 
 	/* An agent that goes away is an error to be told, not an end by signal. */
 	signal(SIGPIPE, SIG_IGN);
-	return cli_main(argc, argv, &io);
+	return remote_main(argc, argv, getenv("DOMUS_HOST"), &io);
 }

@@ -112,7 +112,8 @@ static enum reply_code not_connected(int err, const char *service, struct err *r
 		return REPLY_BUSY;
 	}
 	err_set(ret_err, -err,
-		"no agent answers here as \"%s\" (%s): is domus-agentd running on this node?",
+		"no agent answers here as \"%s\" (%s): is domus-agentd running on this node? "
+		"From another machine say: domus --host NODE ...",
 		service, strerror(err));
 	return REPLY_NO_AGENT;
 }

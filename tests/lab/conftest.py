@@ -23,6 +23,7 @@ from vmlab import Machine, VmLab  # noqa: E402
 
 LOG_LINES = 60
 numbers = itertools.count(1)
+os.environ.pop("DOMUS_HOST", None)      # it names a real cluster
 
 
 def pytest_configure() -> None:

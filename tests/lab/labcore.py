@@ -86,6 +86,7 @@ class Place:
         path = os.environ.get("PATH", "/usr/bin:/bin")
         return {**os.environ, "BUILD": str(self.lab.build), "LAB_DIR": str(self.lab.folder),
                 "DOMUS_SSH": "",        # the caller's ssh may know real hosts by the names of our nodes
+                "DOMUS_HOST": "",
                 "PATH": f"{programs}:/usr/sbin:/sbin:{path}"}
 
     def exec(self, *arguments: str, check: bool = True, timeout: float = 60,

@@ -179,3 +179,19 @@ def test_several_guests(site: Cluster) -> None:
     assert [one["result"]["state"] for one in site.ask("guest", "pause", "*")] == ["paused"] * 2
     assert b"does not run" in run(site, site.guest("echo")["node"], "send-key echo a", status=REFUSED)
     assert run(site, "n1", "destroy echo web1").count(b"is stopped") == 2
+
+
+def test_a_machine_without_an_agent_reaches_the_cluster_by_host(site: Cluster) -> None:
+    """Here DOMUS_SOCKET names no agent, so only n2 can answer."""
+    place = site.node("n1")
+
+    def far(*words: str, host: str = "") -> subprocess.CompletedProcess:
+        env = {**place.environment(), "DOMUS_SSH": f"ssh -F {site.lab.folder}/ssh_config", "DOMUS_SOCKET": "none", "DOMUS_HOST": host}
+        return subprocess.run(place.command("domus", *words), env=env, input="", capture_output=True, text=True, timeout=30)
+
+    text = "it's \"$HOME\"; `id` *"
+    assert "domus --host NODE" in far("status").stderr
+    assert far("--host", "root@n2", "guest", "set", "echo", f"description={text}").returncode == 0
+    assert json.dumps(text) in far("guest", "show", "echo", "--json", host="n2").stdout
+    assert far("--host=n2", "guest", "show", "none").returncode == 3
+    assert far("--host", "-V", "status").returncode == far("--host=", "status").returncode == far("--host").returncode == 2

@@ -8,7 +8,7 @@ static void test_help(void **state)
 {
 	static const char *const lines[] = {
 		"help",          "help fence", "guest --help", "guest start --help",
-		"status --help", "--version",  "",
+		"status --help", "",
 	};
 	_cleanup_(buf_free) struct buf all = { 0 };
 	const struct canned_run run = { 0 };
@@ -17,6 +17,9 @@ static void test_help(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(lines); i++)
 		canned_run(&run, lines[i], &all);
 	kit_golden("cli_help.txt", buf_cstr(&all));
+	/* A tarball has a longer version than a clone, so no golden file can hold it. */
+	canned_run(&run, "--version", &all);
+	assert_non_null(strstr(buf_cstr(&all), "\ndomus " DOMUS_VERSION "\n"));
 }
 
 /* Wrong usage is exit code 2, one line, and nobody is asked. */

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus --host: the whole command runs on a node, by the caller's own ssh. */
+#include "remote.h"
+
+#include "base/buf.h"
+#include "base/mem.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+/* Returns how many arguments the option takes up. */
+static int take_host(char **args, const char **host)
+{
+	static const char joined[] = "--host=";
+
+	if (args[0] && !strncmp(args[0], joined, strlen(joined))) {
+		*host = args[0] + strlen(joined);
+		return 1;
+	}
+	if (!args[0] || strcmp(args[0], "--host"))
+		return 0;
+	*host = args[1] ?: "";
+	return args[1] ? 2 : 1;
+}
+
+static bool asks_for_help(char **args)
+{
+	for (char **arg = args; *arg && strcmp(*arg, "--"); arg++)
+		if (!strcmp(*arg, "--help"))
+			return true;
+	return !args[0] || !strcmp(args[0], "help");
+}
+
+/* For the node's shell. */
+static void add_quoted(struct buf *out, const char *word)
+{
+	buf_str(out, " '");
+	for (; *word; word++)
+		if (*word == '\'')
+			buf_str(out, "'\\''");
+		else
+			buf_add(out, word, 1);
+	buf_str(out, "'");
+}
+
+static int become_ssh(struct cli *cli, const char *host, char **args)
+{
+	_cleanup_(buf_free) struct buf script = { 0 }, command = { 0 };
+	const struct cli_io *io = cli->io;
+
+	if (!*host || *host == '-')
+		return cli_error(cli, EXIT_USAGE, "usage: domus --host [USER@]NODE NOUN VERB ...");
+	if (!*io->ssh)
+		return cli_error(cli, EXIT_USAGE, "%s cannot be reached: DOMUS_SSH is empty", host);
+	buf_printf(&script, "exec %s \"$@\"", io->ssh);
+	buf_str(&command, "env DOMUS_HOST= domus");
+	for (; *args; args++)
+		add_quoted(&command, *args);
+	execl("/bin/sh", "sh", "-c", script.data, "domus", io->in_tty && io->out_tty ? "-t" : "-T",
+	      "-enone", "-oLogLevel=error", "-oConnectTimeout=10", "-oServerAliveInterval=10", host,
+	      command.data, NULL);
+	return cli_error(cli, 1, "ssh cannot be started: %s", strerror(errno));
+}
+
+int remote_main(int argc, char **argv, const char *host, const struct cli_io *io)
+{
+	struct cli cli = { .io = io };
+	int taken = argc > 1 ? take_host(argv + 1, &host) : 0;
+
+	if (!(taken || (host && *host)) || asks_for_help(argv + taken + 1))
+		return cli_main(argc - taken, argv + taken, io);
+	return become_ssh(&cli, host, argv + taken + 1);
+}
