@@ -15,6 +15,8 @@
 #	make fuzz [FUZZ_SECONDS=60]	fuzz the policy language (tests/fuzz)
 #	make check-vm [K=word]	node machines: real LVM, device-mapper and watchdogs (tests/lab/vmlab.py)
 #	make check-install [K=word]	Debian's real installer, and a cloud image (tests/lab/real_systems.py)
+#	make dist deb rpm	a tarball, or packages, in BUILD/dist, BUILD/deb, BUILD/rpm (docs/packages.md)
+#	make check-packages	lintian, and a guest in a root that has only the packages
 #	make check-lab lint golden bench install clean
 #
 # A rules.mk sets plain variables (NAME is the room's or the program's):
@@ -56,7 +58,7 @@ endif
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
 .SUFFIXES:
-.PHONY: all check check-all check-unit check-lab lab-rest unit demo lint golden bench install clean deps FORCE
+.PHONY: all product check check-all check-unit check-lab lab-rest unit demo lint golden bench install clean deps FORCE
 
 RULES := $(wildcard policy/rules.mk storage/rules.mk hypervisor/rules.mk agentd/rules.mk \
 	agentd/*/rules.mk tests/*/rules.mk packaging/rules.mk resource-agents/rules.mk)
@@ -126,7 +128,7 @@ all: $(PROGRAMS:%=$(B)/bin/%)
 define compile
 	@mkdir -p $(@D)
 	$(if $(V),,@echo "  CC   $<")
-	$(Q)$(CC) $(STRICT_CFLAGS) $(CFLAGS) $($(OWNER).cflags) $(MADE_CFLAGS) -I$(B)/include/$(OWNER) \
+	$(Q)$(CC) $(STRICT_CFLAGS) $(CPPFLAGS) $(CFLAGS) $($(OWNER).cflags) $(MADE_CFLAGS) -I$(B)/include/$(OWNER) \
 		$(call pkg_cflags,$(sort $(PKGS))) -MMD -MP -c -o $@ $<
 endef
 $(B)/obj/%.o: %.c
@@ -238,15 +240,14 @@ $(B)/man/domus-api.7: agentd/proto/domus-api.7.scd $(B)/bin/domus-agentd
 	$(Q)$(B)/bin/domus-agentd --methods | sed -E 's/^([a-z.-]+) /*\1* /; s/_/\\_/g; s/\[/\\[/g' | \
 		sed -e '/^@METHODS@$$/{r /dev/stdin' -e 'd}' $< | scdoc >$@
 
-install: all $(PAGES)
+# What is installed, without the tests' programs.
+product: $(foreach p,$(PROGRAMS),$(if $($p.install),$(B)/bin/$p)) $(PAGES)
+
+install: product
 	$(foreach p,$(PROGRAMS),$(if $($p.install),install -D -m 0755 $(B)/bin/$p \
 		$(DESTDIR)$(PREFIX)/$($p.install)/$p$(newline)))
 	$(foreach p,$(PAGES),install -D -m 0644 $p \
 		$(DESTDIR)$(PREFIX)/share/man/man$(subst .,,$(suffix $p))/$(notdir $p)$(newline))
-	install -D -m 0644 packaging/completion/domus.bash \
-		$(DESTDIR)$(PREFIX)/share/bash-completion/completions/domus
-	$(foreach u,$(notdir $(wildcard packaging/systemd/*)),install -D -m 0644 packaging/systemd/$u \
-		$(DESTDIR)$(PREFIX)/lib/systemd/system/$u$(newline))
 
 define newline
 

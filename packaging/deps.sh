@@ -2,12 +2,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # Debian packages that building, testing and the lab need.
 #
-#	deps.sh check [model|fuzz|vm|mapping|ocf|systems]	names what is missing; status 1 if anything is
-#	deps.sh install [model|fuzz|vm|mapping|ocf|systems]	installs it as root, else prints the command that does
+#	deps.sh check [model|fuzz|vm|mapping|ocf|systems|deb|rpm|packages]	names what is missing; status 1 if anything is
+#	deps.sh install [model|fuzz|vm|mapping|ocf|systems|deb|rpm|packages]	installs it as root, else prints the command that does
 #
 # With the word model: what make model needs, and nothing else. With fuzz, vm, mapping, ocf: what make fuzz, make
 # check-vm, make bench-mapping and make bench-ocf need beyond the rest. With systems: what make check-install
-# and make bench-guest need.
+# and make bench-guest need. With deb, rpm, packages: all that make deb, make rpm and make check-packages need.
 #
 # While packages are installed no daemon may start (corosync's would, on the host itself):
 # policy-rc.d says so to invoke-rc.d, and is put back as it was, whatever happens.
@@ -16,7 +16,7 @@ set -eu
 build="gcc libc6-dev make pkg-config python3 libglib2.0-dev libqb-dev libcpg-dev libquorum-dev
 	libvotequorum-dev libcmap-dev libcfg-dev libcorosync-common-dev libexpat1-dev libsqlite3-dev
 	libjansson-dev libssl-dev libxml2-dev libdevmapper-dev libiscsi-dev pacemaker-dev bison flex scdoc"
-tests="libcmocka-dev clang-format shellcheck binutils openssl libxen-dev openssh-client openssh-server"
+tests="libcmocka-dev clang-format shellcheck binutils openssl libxen-dev openssh-client openssh-server zsh"
 lab="corosync python3-pytest nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
 	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt
 	ovmf swtpm busybox-static"
@@ -30,6 +30,9 @@ mapping="user-mode-linux lvm2 kmod"
 release=$(cut -d . -f 1 /etc/debian_version 2>/dev/null || :)
 systems="mmdebstrap e2fsprogs dnsmasq-base debian-installer-$release-netboot-amd64"
 ocf="libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients"
+deb="$build libosinfo-1.0-dev build-essential debhelper dh-apparmor po-debconf apt-utils"
+rpm="$build libosinfo-1.0-dev rpm"
+packages="$deb lintian mmdebstrap bubblewrap python3-pytest"
 
 policy=/usr/sbin/policy-rc.d
 saved=$policy.before-domus
@@ -106,6 +109,9 @@ vm) all=$vm ;;
 mapping) all=$mapping ;;
 ocf) all=$ocf ;;
 systems) all=$systems ;;
+deb) all=$deb ;;
+rpm) all=$rpm ;;
+packages) all=$packages ;;
 *) command= ;;
 esac
 if ! command -v dpkg-query >/dev/null; then
@@ -129,7 +135,7 @@ install)
 	install
 	;;
 *)
-	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems]" >&2
+	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems|deb|rpm|packages]" >&2
 	exit 2
 	;;
 esac

@@ -28,6 +28,16 @@ _domus_argument() {
 }
 
 _domus() {
+	if [[ ${COMP_WORDS[1]-} == --host ]]; then
+		# Bash makes three words of USER@NODE.
+		local n=1 host
+		[[ ${COMP_WORDS[3]-} == @ ]] && n=3
+		((COMP_CWORD > n + 1)) || return
+		printf -v host %s "${COMP_WORDS[@]:2:n}"
+		local -x DOMUS_HOST=$host
+		local COMP_WORDS=(domus "${COMP_WORDS[@]:n+2}") COMP_CWORD=$((COMP_CWORD - n - 1))
+	fi
+	local -x DOMUS_SSH=${DOMUS_SSH-ssh -oBatchMode=yes}
 	local cur=${COMP_WORDS[COMP_CWORD]} prev=${COMP_WORDS[COMP_CWORD - 1]}
 	local noun=${COMP_WORDS[1]-} verb=${COMP_WORDS[2]-} help words kind
 	local -a usage

@@ -62,3 +62,30 @@ def test_every_noun(complete) -> None:
     nouns = complete("domus ")
     assert {"status", "cluster", "guest", "volume", "policy", "help"} <= nouns
     assert {"show", "set", "define", "console", "clear"} <= complete("domus guest ")
+
+
+# Types a line and a tab into an interactive zsh, and prints what the line has become.
+ZSH = r"""
+zmodload zsh/zpty
+zpty shell zsh -fi
+zpty -w shell 'fpath+=($PWD/zsh/functions); autoload compinit; compinit -uD; tell() { print -r "=$BUFFER=" >>told; BUFFER=; }'
+zpty -w shell 'zle -N tell; bindkey -e "^T" tell; print be$?gun'
+zpty -r shell seen '*be0gun*'
+for line; do zpty -wn shell $line$'\t\C-t'; done
+zpty -w shell 'print en$?ded'
+zpty -r shell seen '*en[0-9]ded*'
+cat told
+"""
+
+
+@pytest.mark.usefixtures("complete")
+def test_zsh(build: Path, tmp_path: Path) -> None:
+    """Both files lie as make install lays them."""
+    for source, name in ((SCRIPT, "bash-completion/completions/domus"), (SCRIPT.with_suffix(".zsh"), "zsh/functions/_domus")):
+        (tmp_path / name).parent.mkdir(parents=True)
+        (tmp_path / name).write_text(source.read_text())
+    lines = {"domus gue": "st", "domus guest migrate web1 ": "n1", "domus guest start --f": "orce", "domus guest define zsh/fu": "nctions/",
+             "domus --host root@n1 volume delete ": "default/disk1"}
+    env = {**os.environ, "DOMUS": str(build / "bin/domus"), "DOMUS_SSH": "", "PATH": f"{tmp_path}:{os.environ['PATH']}", "TERM": "vt100"}
+    done = subprocess.run(["zsh", "-fc", ZSH, "zsh", *lines], env=env, cwd=tmp_path, capture_output=True, text=True, check=True, timeout=60)
+    assert done.stdout.splitlines() == [f"={typed}{added}=" for typed, added in lines.items()]

@@ -43,7 +43,8 @@ def sources(root):
 
 def kind(path, root="."):
     """c, python, shell or make, by the name or else by the first line; None for all else."""
-    endings = {".c": "c", ".h": "c", ".py": "python", ".sh": "shell", ".mk": "make"}
+    endings = {".c": "c", ".h": "c", ".py": "python", ".sh": "shell", ".mk": "make",
+               ".postinst": "shell", ".prerm": "shell", ".postrm": "shell"}
     base = os.path.basename(path)
     ending = os.path.splitext(base)[1]
     if ending in endings or base == "Makefile":

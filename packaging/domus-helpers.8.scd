@@ -1,0 +1,36 @@
+domus-helpers(8)
+
+; SPDX-License-Identifier: Apache-2.0
+
+# NAME
+
+domus-helpers - programs that domus and domus-agentd start
+
+# DESCRIPTION
+
+You may see these programs in a list of processes. Do not run them by hand: their arguments change between versions. Each has to lie in the folder of the program that starts it.
+
+*domus-dm*
+	Maps and unmaps the volumes of a volume group. See *domus-storage*(7).
+
+*domus-drbd*
+	Connects the copies of a replicated volume, and answers DRBD's calls. See *domus-copies*(7).
+
+*domus-import*
+	Reads a configuration for *domus import pacemaker*.
+
+*domus-keep*
+	Writes a backup, or a guest's saved memory. See *domus-backup*(7).
+
+*domus-launch*
+	Starts a guest's QEMU, with a user and a cgroup of its own. The Debian package confines both by the AppArmor profile _/etc/apparmor.d/usr.sbin.domus-launch_. See *domus-hypervisor*(7).
+
+*domus-luns*
+	Asks an iSCSI server for its disks.
+
+*domus-osinfo*
+	Finds out which system an ISO holds. See *domus-install*(7).
+
+# SEE ALSO
+
+*domus*(8), *domus-agentd*(8)

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: Apache-2.0
+# What is installed beside programs and manuals, and the packages: see docs/packages.md.
+UNITDIR ?= $(PREFIX)/lib/systemd/system
+ZSHDIR ?= $(PREFIX)/share/zsh/vendor-completions
+MANUALS += packaging/domus-helpers.8.scd
+# The programs that have a paragraph in that manual.
+HELPERS = $(shell sed -n 's/^\*\(domus-[a-z]*\)\*$$/\1/p' packaging/domus-helpers.8.scd)
+
+.PHONY: install-system dist deb rpm
+install: install-system
+install-system:
+	install -D -m 0644 -t $(DESTDIR)$(UNITDIR) packaging/systemd/*
+	install -D -m 0644 packaging/sysusers.conf $(DESTDIR)$(PREFIX)/lib/sysusers.d/domus-agent.conf
+	install -D -m 0755 -t $(DESTDIR)$(PREFIX)/share/domus packaging/package-hook
+	install -D -m 0644 packaging/completion/domus.bash \
+		$(DESTDIR)$(PREFIX)/share/bash-completion/completions/domus
+	install -D -m 0644 packaging/completion/domus.zsh $(DESTDIR)$(ZSHDIR)/_domus
+	install -d $(DESTDIR)$(PREFIX)/share/man/man8
+	$(foreach h,$(HELPERS),ln -sf domus-helpers.8 $(DESTDIR)$(PREFIX)/share/man/man8/$h.8$(newline))
+
+dist:
+	@packaging/build.sh dist $(BUILD)
+
+deb rpm:
+	@packaging/deps.sh install $@
+	@packaging/build.sh $@ $(BUILD)
