@@ -33,6 +33,14 @@ check-install:
 	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider \
 		--basetemp=$(abspath $(B))/pytest-install $(if $K,-k "$K") tests/lab/real_systems.py
 
+# Builds the packages, runs lintian, installs them into a root of their own and runs a guest there.
+.PHONY: check-packages
+check-packages:
+	@packaging/deps.sh install packages
+	+@$(MAKE) -s --no-print-directory $(B)/guest/tally
+	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider \
+		--basetemp=$(abspath $(B))/pytest-packages tests/lab/real_packages.py
+
 # Node machines: emulated computers with device-mapper, LVM and watchdogs. Not a part of make check.
 #	make check-vm [K=watchdog]	all of their tests, or those whose names hold a word
 VM_TESTS := tests/lab/vmlab_machines.py tests/lab/vmlab_lvm.py tests/lab/vmlab_reserve.py tests/lab/vmlab_multipath.py tests/lab/vmlab_lockd.py tests/lab/vmlab_cluster.py tests/lab/vmlab_guest.py tests/lab/vmlab_copies.py tests/lab/vmlab_install.py tests/lab/vmlab_guard.py

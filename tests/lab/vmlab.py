@@ -54,7 +54,7 @@ class Port:
         self.connection = None
         self.rest = b""
 
-    def open(self) -> None:
+    def open(self, deadline_s: float = COMMAND_S) -> None:
         """Connects, and skips answers to whoever was connected before."""
         directory = os.open(self.path.parent, os.O_PATH | os.O_DIRECTORY)
         try:
@@ -65,7 +65,7 @@ class Port:
             os.close(directory)
         number = next(self.numbers)
         self.send("guest-sync", {"id": number})
-        end = time.monotonic() + COMMAND_S
+        end = time.monotonic() + deadline_s
         while self.receive(end).get("return") != number:
             pass
 
@@ -209,14 +209,16 @@ class Machine:
 class VmLab:
     """Some node machines with the same LUNs: /dev/disk/by-id/wwn-0x5000c50000000000 is the first."""
 
+    machine = Machine
+
     def __init__(self, build: Path, name: str = "lab", programs: tuple[Path, ...] = (), lun_mib: tuple[int, ...] = (512,),
-                 memory_mib: int = MEMORY_MIB, cpu: str = "max") -> None:
+                 memory_mib: int = MEMORY_MIB, cpu: str = "max", image: Path | None = None) -> None:
         self.folder = build / "vmlab" / f"{os.getpid()}-{name}"
         self.memory_mib = memory_mib
         self.cpu = cpu
         self.machines: list[Machine] = []
         forget_dead(self.folder.parent)
-        self.image = vmlab_image.get(build / "cache/vmlab")
+        self.image = image or vmlab_image.get(build / "cache/vmlab")
         self.folder.mkdir(parents=True)
         self.ports = free_ports(2)      # labs on one host do not hear each other
         self.luns = [self.folder / f"lun{number}" for number in range(len(lun_mib))]
@@ -251,7 +253,7 @@ class VmLab:
 
     def up(self, nodes: int) -> list[Machine]:
         """Switches on so many nodes, two at most, and waits until all can be used."""
-        self.machines = [Machine(self, number) for number in range(1, nodes + 1)]
+        self.machines = [self.machine(self, number) for number in range(1, nodes + 1)]
         for machine in self.machines:
             machine.power_on()
         for machine in self.machines:
