@@ -22,7 +22,7 @@ kernel, microcode, firmware,         migrate away, and come back
   or /run/reboot-required is there     after the host's reboot
 ```
 
-The update never stops a guest. A node that a person has drained stays drained. A guest for which rules or room forbid the way back stays where it is.
+The update never stops a guest. A node that a person has drained stays drained. A guest stays away if rules or room forbid its way back, or if it is paused or busy then.
 
 The cluster carries the update out, and the command only watches. So the terminal may close, and its host may reboot. *domus status* shows the present step, and *domus events* all steps.
 

@@ -116,7 +116,7 @@ def test_under_the_guard() -> None:
 
 def test_from_the_last_release(make_lab: Callable[..., Lab], build: Path) -> None:
     """A guest runs on, and migrates between old and new agents. The command works when all agents know it."""
-    old = released_agent(build, LAST_RELEASE)
+    old = released_agent(build, LAST_RELEASE, "domus-launch")
     lab = make_lab(3, agents=False)
     for node in lab.nodes:
         node.install(old)

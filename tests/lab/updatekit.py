@@ -26,8 +26,8 @@ esac
 """
 
 
-def released_agent(build: Path, commit: str) -> Path:
-    """A released agent, built once from the project's own history."""
+def released_agent(build: Path, commit: str, *helpers: str) -> Path:
+    """A released agent and the programs that it starts, built once from the project's own history."""
     folder = build / "released" / commit
     agent = folder / "build/bin/domus-agentd"
     if subprocess.run(["git", "-C", SOURCE, "cat-file", "-e", f"{commit}^{{commit}}"], capture_output=True, check=False).returncode:
@@ -37,7 +37,8 @@ def released_agent(build: Path, commit: str) -> Path:
         folder.mkdir(parents=True)
         archive = subprocess.run(["git", "-C", SOURCE, "archive", commit], capture_output=True, check=True).stdout
         subprocess.run(["tar", "x", "-C", folder], input=archive, check=True)
-        subprocess.run(["make", "-s", "-j2", "BUILD=build", "build/bin/domus-agentd", "build/bin/domus-dm"], cwd=folder, check=True, stdout=subprocess.DEVNULL)
+        targets = [f"build/bin/{name}" for name in ("domus-agentd", "domus-dm", *helpers)]
+        subprocess.run(["make", "-s", "-j2", "BUILD=build", *targets], cwd=folder, check=True, stdout=subprocess.DEVNULL)
     return agent
 
 
