@@ -29,7 +29,8 @@ struct loan {
  */
 static bool open_to_group(const struct domain *d, int fd, int flags, const struct stat *st)
 {
-	return S_ISBLK(st->st_mode) && !state_runs(d->info.state) && flags == O_RDWR &&
+	return S_ISBLK(st->st_mode) && !state_runs(d->info.state) &&
+	       (flags & O_ACCMODE) == O_RDWR &&
 	       fchown(fd, (uid_t)-1, LAUNCH_USER(d->info.pid)) == 0 && fchmod(fd, 0660) == 0;
 }
 
@@ -90,17 +91,29 @@ static json_t *base_of(const char *path, json_t *cache)
 			 good && S_ISBLK(st.st_mode) ? "host_device" : "file", "filename", name);
 }
 
+/* A node without a word on its cache does as the node above it. */
+static bool is_direct(const json_t *node, bool above)
+{
+	const json_t *direct = json_object_get(json_object_get(node, "cache"), "direct");
+
+	return direct ? json_is_true(direct) : above;
+}
+
+/* QEMU 7 sets O_DIRECT by itself. QEMU 10 takes a descriptor only if that flag is right already. */
 static void lend_chain(struct loan *l, json_t *node)
 {
+	bool direct = false;
+
 	for (int depth = 0; json_is_object(node) && depth < CHAIN_MAX; depth++) {
 		json_t *file = json_object_get(node, "file") ?: node;
+		int mode = json_is_true(json_object_get(node, "read-only")) ? O_RDONLY : O_RDWR;
 
 		if (!strcmp(qmp_str(node, "driver"), "qcow2") && !json_object_get(node, "backing"))
 			json_object_set_new(
 				node, "backing",
 				base_of(qmp_str(file, "filename"), json_object_get(node, "cache")));
-		lend_file(l, file,
-			  json_is_true(json_object_get(node, "read-only")) ? O_RDONLY : O_RDWR);
+		direct = is_direct(node, direct);
+		lend_file(l, file, mode | (is_direct(file, direct) ? O_DIRECT : 0));
 		node = json_object_get(node, "backing");
 	}
 }
