@@ -4,7 +4,9 @@
 
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <syslog.h>
 #include <time.h>
 #include <unistd.h>
@@ -29,6 +31,18 @@ static void set_target(int32_t target, bool on, uint8_t our_level)
 	qb_log_filter_ctl(target, QB_LOG_FILTER_ADD, QB_LOG_FILTER_FILE, "*", LOG_WARNING);
 }
 
+/* systemd names the journal's stream in this variable. Syslog ends in the journal too. */
+static bool stderr_is_journal(void)
+{
+	char name[48];
+	struct stat st;
+
+	if (fstat(STDERR_FILENO, &st) < 0)
+		return false;
+	snprintf(name, sizeof(name), "%ju:%ju", (uintmax_t)st.st_dev, (uintmax_t)st.st_ino);
+	return strcmp(getenv("JOURNAL_STREAM") ?: "", name) == 0;
+}
+
 void log_open(const char *program, bool debug)
 {
 	bool to_syslog = !isatty(STDERR_FILENO) && access("/dev/log", W_OK) == 0;
@@ -36,7 +50,7 @@ void log_open(const char *program, bool debug)
 
 	qb_log_init(program, LOG_DAEMON, level);
 	qb_log_format_set(QB_LOG_STDERR, "%b");
-	set_target(QB_LOG_STDERR, true, level);
+	set_target(QB_LOG_STDERR, !(to_syslog && stderr_is_journal()), level);
 	set_target(QB_LOG_SYSLOG, to_syslog, level);
 	is_open = true;
 }
