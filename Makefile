@@ -14,7 +14,7 @@
 #	make check-trace	replay what the simulator's ledgers do against the models' rules
 #	make fuzz [FUZZ_SECONDS=60]	fuzz the policy language (tests/fuzz)
 #	make check-vm [K=word]	node machines: real LVM, device-mapper and watchdogs (tests/lab/vmlab.py)
-#	make check-install [K=word]	Debian's real installer, and a cloud image (tests/lab/real_systems.py)
+#	make check-install [K=word]	Debian's real installer, a cloud image, and hosts from packages to purge (tests/lab/real_*.py)
 #	make dist deb rpm	a tarball, or packages, in BUILD/dist, BUILD/deb, BUILD/rpm (docs/packages.md)
 #	make check-packages	lintian, and a guest in a root that has only the packages
 #	make check-lab lint golden bench install clean
@@ -42,6 +42,8 @@ PYTHON := PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3
 CFLAGS ?= -O2 -g $(if $(SAN),,-D_FORTIFY_SOURCE=2)
 
 WARNINGS := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Werror
+# An update of a library must not break the build: Expat of Debian 13 deprecates calls that Debian 12 still needs.
+WARNINGS += -Wno-error=deprecated-declarations
 ifdef SAN
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 endif
