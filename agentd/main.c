@@ -9,6 +9,7 @@
 #include "cluster/corosync.h"
 #include "cluster/corosync_end.h"
 #include "ctl/ctl.h"
+#include "desk.h"
 #include "engine/engine.h"
 #include "exec/incarnation.h"
 #include "goodbye.h"
@@ -19,6 +20,7 @@
 #include "options.h"
 #include "pcmk/exec.h"
 #include "proto/methods.h"
+#include "proto/ring_desk.h"
 #include "storage/drbd.h"
 #include "storage/lvm.h"
 #include "store/store.h"
@@ -50,7 +52,8 @@ struct agent {
 	struct fence_runner fence;
 	struct corosync *corosync;
 	struct corosync_end *corosync_end;
-	struct side *side;
+	struct side *side, *desk_side;
+	struct desk *desk;
 	struct goodbye *goodbye;
 	struct guard_link guard;
 	struct engine *engine;
@@ -165,6 +168,15 @@ static void open_guard(struct agent *a)
 	a->guard = guard_link_new(a->options.run_dir, slice);
 }
 
+static void open_desk(struct agent *a, const struct children *children)
+{
+	char program[PATH_MAX];
+
+	find_helper("domus-setup", program);
+	a->desk_side = corosync_side_new(a->loop, RING_DESK_GROUP);
+	a->desk = desk_new(a->desk_side, children, program);
+}
+
 static int open_parts(struct agent *a, struct err *ret_err)
 {
 	char launcher[PATH_MAX];
@@ -185,7 +197,8 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	a->incarnation = conf.incarnation;
 	open_guard(a);
 	a->engine = engine_new(&conf);
-	a->side = corosync_side_new(a->loop);
+	a->side = corosync_side_new(a->loop, SIDE_GROUP);
+	open_desk(a, &children);
 	a->storage = storage_new(&a->env, &children, list_backends(a));
 	storage_set_secrets(a->storage, a->options.secrets_dir);
 	a->fence = pcmk_runner_new(a->options.fence_dir);
@@ -274,6 +287,8 @@ static void close_parts(struct agent *a)
 	messenger_free(a->messenger);
 	ctl_free(a->ctl);
 	corosync_side_free(a->side);
+	desk_free(a->desk);
+	corosync_side_free(a->desk_side);
 	env_cancel(&a->env, &a->leaving);
 	env_cancel(&a->env, &a->listening);
 	corosync_end_free(a->corosync_end);

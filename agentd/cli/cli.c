@@ -17,6 +17,7 @@
 const struct cli_noun cli_nouns[] = {
 	{ "status", "the cluster at a glance", cli_status_verbs },
 	{ "top", "what the guests use", cli_top_verbs },
+	{ "setup", "from an empty host to a member of a cluster", cli_setup_verbs },
 	{ "cluster", "give birth to a cluster, join one", cli_cluster_verbs },
 	{ "arm", "let policy act by itself again", cli_arm_verbs },
 	{ "disarm", "keep policy's hands off while people work", cli_disarm_verbs },
@@ -472,6 +473,8 @@ int cli_main(int argc, char **argv, const struct cli_io *io)
 		fprintf(io->out, "domus %s\n", DOMUS_VERSION);
 		return 0;
 	}
+	if (argc > 1 && strcmp(argv[1], "setup") == 0)
+		return cli_setup_exec(&cli, argv + 1);
 	r = answer_foreign_verb(&cli, argc, argv) ?: take_args(&cli, argc, argv);
 	args = cli.args;
 	if (r == 0)

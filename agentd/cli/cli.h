@@ -149,6 +149,10 @@ struct cli_noun {
 	const struct cli_verb *verbs;
 };
 
+/* Becomes domus-setup; @argv begins with the noun. Returns an exit code only if that fails. */
+int cli_setup_exec(struct cli *cli, char **argv);
+
+extern const struct cli_verb cli_setup_verbs[];
 extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[], cli_guard_verbs[], cli_alert_verbs[],
 	cli_fence_verbs[], cli_pool_verbs[], cli_volume_verbs[], cli_snapshot_verbs[], cli_image_verbs[],
 	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[], cli_backup_verbs[],

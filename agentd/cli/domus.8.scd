@@ -66,6 +66,9 @@ Options may stand anywhere after the noun.
 *alert set* _NAME_ *mail*|*webhook*|_PROGRAM_ [_KEY_=_VALUE_|_KEY_=@_FILE_]..., *alert remove* _NAME_, *alert list*, *alert test* [_NAME_]
 	Who is told when a node is lost, fencing fails, a guest is given up or a pool is full: see *domus-alerts*(7).
 
+*setup* [*--join* _TOKEN_ | *--leave*]
+	Makes ring, bridge, pool and cluster on an empty host, or joins one. *domus-setup*(8) has its options. The commands below are for a ring that was made by hand.
+
 *cluster init* _NAME_
 	Makes a new cluster with this node as its only member. Once, on one node. It is refused, as *cluster join* is, while corosync.conf names a
 	node in a way that other commands do not take (up to 63 letters, digits, '.', '-' and '\_'), has no provider of quorum, or has a setting under which

@@ -8,9 +8,9 @@
 #include <corosync/cpg.h>
 #include <poll.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/uio.h>
 
-#define GROUP        "domus-side"
 #define RECONNECT_US (500 * US_PER_MS)
 
 struct corosync_side {
@@ -19,6 +19,7 @@ struct corosync_side {
 	struct env env;
 	struct env_timer *retry;
 	struct loop_fd *watch; /* set while @cpg is valid */
+	struct cpg_name group;
 	cpg_handle_t cpg;
 	unsigned int node;
 	size_t others;
@@ -79,13 +80,12 @@ static void try_connect(void *ctx)
 	cpg_model_v1_data_t model = { .model = CPG_MODEL_V1,
 				      .cpg_deliver_fn = on_deliver,
 				      .cpg_confchg_fn = on_group };
-	struct cpg_name group = { .length = sizeof(GROUP) - 1, .value = GROUP };
 	struct corosync_side *c = ctx;
 	int fd;
 
 	if (cpg_model_initialize(&c->cpg, CPG_MODEL_V1, (cpg_model_data_t *)&model, c) == CS_OK) {
 		if (cpg_local_get(c->cpg, &c->node) == CS_OK && cpg_fd_get(c->cpg, &fd) == CS_OK &&
-		    cpg_join(c->cpg, &group) == CS_OK) {
+		    cpg_join(c->cpg, &c->group) == CS_OK) {
 			c->watch = loop_fd_add(c->loop, fd, POLLIN, on_ready, c);
 			return;
 		}
@@ -104,12 +104,14 @@ static size_t send_to_all(struct side *side, const void *data, size_t len)
 	return c->others;
 }
 
-struct side *corosync_side_new(struct loop *loop)
+struct side *corosync_side_new(struct loop *loop, const char *group)
 {
 	struct corosync_side *c = mem_new(struct corosync_side);
 
 	c->side.send = send_to_all;
 	c->loop = loop;
+	c->group.length = (uint32_t)strlen(group);
+	STRCPY(c->group.value, group);
 	c->env = loop_env(loop);
 	/* The ledger's group connects first. */
 	env_timer(&c->env, &c->retry, RECONNECT_US, try_connect, c);

@@ -18,9 +18,11 @@ struct side {
 	void *ctx;
 };
 
+#define SIDE_GROUP "domus-side"
+
 struct loop;
-/* The real one. It connects by itself, and again whenever corosync was away. */
-struct side *corosync_side_new(struct loop *loop);
+/* The real one, in corosync's @group. It connects by itself, and again whenever corosync was away. */
+struct side *corosync_side_new(struct loop *loop, const char *group);
 void corosync_side_free(struct side *side); /* accepts NULL */
 
 #endif

@@ -28,6 +28,7 @@ from pathlib import Path
 from typing import Iterator
 
 import labboard
+import labempty
 import labtext
 from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, end_process, is_alive, is_stopped, is_zombie, name_of,
                      parent, processes_in, read_life, send_signal, stat_fields, wait_for)
@@ -35,9 +36,10 @@ from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, end_pro
 SOURCE = Path(__file__).resolve().parent
 SWITCH = "switch"
 DAEMONS = {"agent": "domus-agentd", "corosync": "corosync", "guardd": "domus-guardd"}
+UNITS = {"corosync": "corosync", "domus-agentd": "agent"}
 LOGS = {"agent": "agentd.log", "corosync": "corosync.out", "guardd": "guardd.log"}
 DEFAULTS = {"nodes": 0, "token": 1000, "token_coefficient": 0, "agents": True, "agent_args": [],
-            "links": 1, "link_mode": "active", "conf_edits": [], "quorate": True, "guard": False}
+            "links": 1, "link_mode": "active", "conf_edits": [], "quorate": True, "guard": False, "empty": False}
 
 
 def build_folder() -> Path:
@@ -137,6 +139,8 @@ class Node(Place):
         for folder in ("mnt", "etc", "lib/corosync", "lib/domus", "lib/pacemaker", "log/corosync"):
             (self.folder / folder).mkdir(parents=True, exist_ok=True)
         (self.folder / "etc/corosync.conf").write_text(corosync_conf)
+        if self.lab.config["empty"]:
+            labempty.prepare(self.folder, self.lab.name, self.number, self.lab.build)
         if Path("/var/lib/usbutils").is_dir():      # libosinfo reads its usb.ids
             shutil.copytree("/var/lib/usbutils", self.folder / "lib/usbutils", dirs_exist_ok=True)
 
@@ -151,15 +155,21 @@ class Node(Place):
         self.lab.switch.shell(labtext.cable(self.name, self.number, self.life.pid))
         if self.lab.config.get("guard"):
             self.fit_board()
-        self.shell(labtext.node_setup(self.folder, self.lab.folder / "srv", self.lab.build, self.number))
+        script = labtext.node_setup(self.folder, self.lab.folder / "srv", self.lab.build, self.number)
+        self.shell(labempty.mounts(self.folder, self.lab.build) + script + labempty.NETWORK if self.lab.config.get("empty") else script)
         if self.lab.config["links"] > 1:
             self.lab.switch.shell(labtext.second_cable(self.name, self.number, self.life.pid))
             self.shell(labtext.second_setup(self.number))
-        self.daemon("corosync", "start")
+        if self.is_enabled("corosync"):
+            self.daemon("corosync", "start")
         if self.lab.config.get("guard"):
             self.daemon("guardd", "start")
-        if self.lab.config["agents"]:
+        if self.lab.config["agents"] and self.is_enabled("domus-agentd"):
             self.daemon("agent", "start")
+
+    def is_enabled(self, unit: str) -> bool:
+        """Whether a boot starts the unit."""
+        return not self.lab.config.get("empty") or (self.folder / "root/enabled" / unit).exists()
 
     def fit_board(self) -> None:
         """Gives this life a fresh cgroup, a watchdog, and the process outside that plays it."""
@@ -343,7 +353,7 @@ class Lab:
 
         Wishes are those of DEFAULTS. "links" 2 gives the ring a second network; "conf_edits" are pairs of a text in
         corosync.conf and what stands there instead; with "quorate" False no ring is waited for; "guard" gives each node
-        domus-guardd and a watchdog (see guardkit.py)."""
+        domus-guardd and a watchdog (see guardkit.py); "empty" hosts wait for `domus setup` (see labempty.py)."""
         require_root()
         if not 1 <= nodes <= 16:
             raise LabError(f"{nodes} nodes: a lab has 1 to 16")
@@ -357,7 +367,7 @@ class Lab:
             self.start_switch()
             for node in self.nodes:
                 node.boot()
-        if config["quorate"]:
+        if config["quorate"] and not config["empty"]:
             self.wait_quorate()
 
     def prepare(self, config: dict) -> None:

@@ -77,7 +77,7 @@ CHANGES = {
     "guest console", "volume create", "volume resize", "volume rename", "volume clone", "volume cancel", "volume adopt",
     "volume forget", "volume delete", "snapshot create", "snapshot delete", "snapshot revert", "image import", "image export",
     "pool create", "pool delete", "fence set", "ledger import", "ledger force", "policy apply", "policy rollback",
-    "guest stay", "guest manage",
+    "guest stay", "guest manage", "setup",
     # These need a screen and ssh, or are another name of a verb: test_reach.py tries them.
     "guest vnc", "guest screenshot", "guest send-key", "guest top",
     # test_machine.py tries these.

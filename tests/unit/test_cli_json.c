@@ -156,6 +156,8 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 	/* This verb replaces the process, so tests/lab/test_plain.py checks its JSON. */
 	if (noun->verbs == cli_import_verbs)
 		return;
+	if (noun->verbs == cli_setup_verbs) /* so does this one: see test_setup.py */
+		return;
 	buf_printf(&line, "%s %s", noun->name, verb->name);
 	if (!strcmp(buf_cstr(&line), "resource probe")) /* needs a process: test_ocf.py has one */
 		return;

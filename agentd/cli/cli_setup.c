@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus setup: hands over to domus-setup, which has its own options and needs corosync's libraries. */
+#include "cli.h"
+
+#include "base/mem.h"
+
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+int cli_setup_exec(struct cli *cli, char **argv)
+{
+	static const char *const places[] = { "", "../sbin/" }; /* just built, and installed */
+	_cleanup_(mem_freep) char *self = realpath("/proc/self/exe", NULL);
+	char path[PATH_MAX], name[] = "domus-setup", *noun = argv[0];
+
+	argv[0] = name;
+	for (size_t i = 0; self && i < ARRAY_SIZE(places); i++) {
+		snprintf(path, sizeof(path), "%.*s%s%s", (int)(basename(self) - self), self,
+			 places[i], name);
+		execv(path, argv);
+	}
+	argv[0] = noun;
+	return cli_error(
+		cli, reply_exit_code(REPLY_FAILED),
+		"setup: this machine has only the command line: apt-get install domus-agent");
+}
+
+/* Only a command line with an option before the noun comes here. */
+static int run_setup(struct cli *cli)
+{
+	return cli_error(cli, EXIT_USAGE,
+			 "setup: its options stand behind it: see: domus setup --help");
+}
+
+const struct cli_verb cli_setup_verbs[] = {
+	{ "", "", 0, 0, 0, "begin, join or leave a cluster; see: domus setup --help", run_setup,
+	  0 },
+	{ 0 }
+};

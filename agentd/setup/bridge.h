@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The guests' bridge: it takes over the addresses of a card, a bond or a VLAN. */
+#ifndef DOMUS_SETUP_BRIDGE_H
+#define DOMUS_SETUP_BRIDGE_H
+
+#include "net.h"
+#include "steps.h"
+
+#define BRIDGE_CONFIRM_S 30
+
+struct bridge {
+	const char *name;
+	struct nic port;
+	bool stacked;        /* other interfaces lie above or below @port, and go down with it */
+	const char *witness; /* a neighbour that answers now, and has to answer afterwards; or "" */
+};
+
+/*
+ * Both plan the bridge with one tool, and change nothing. -ENOENT: that tool does not manage the port.
+ * -ENOTSUP: it does, in a way that only a person can carry over; the text says why.
+ */
+int ifupdown_plan(const struct bridge *b, struct phase *ret, struct err *ret_err);
+int networkd_plan(const struct bridge *b, struct phase *ret, struct err *ret_err);
+
+/* A file of interfaces(5) with the port's stanzas turned into the bridge's; or -ENOTSUP. */
+int ifupdown_rewrite(const struct bridge *b, const char *text, const char **ret,
+		     struct err *ret_err);
+/* Divides the port's .network file into one for the port and one for the bridge. */
+void networkd_divide(const struct bridge *b, const char *text, const char **ret_port,
+		     const char **ret_bridge);
+
+/*
+ * Runs @p, and goes back unless the connection is confirmed in time: by the person if @asks, else by the
+ * witness. A process of its own does both, so the end of the terminal or of the caller stops neither.
+ * Blocks. -EIO: the network is as before.
+ */
+int bridge_switch(const struct bridge *b, const struct phase *p, bool asks, struct err *ret_err);
+
+#endif

@@ -1,0 +1,113 @@
+domus-setup(8)
+
+; SPDX-License-Identifier: Apache-2.0
+
+# NAME
+
+domus-setup - from an empty host to a member of a cluster, and back
+
+# SYNOPSIS
+
+*domus setup* [_OPTIONS_]++
+*domus setup --join* _TOKEN_ [_OPTIONS_]++
+*domus setup --leave*++
+*domus setup --forget* _NODE_
+
+# DESCRIPTION
+
+On the first host, *domus setup* looks at networks, storage, processors, watchdog and clock. It proposes a cluster, shows each file and command, and goes on after a yes.
+It ends with the warnings of *domus check* and a line to paste on the next host. That host prints the line for the one after it.
+
+Setup does only what the host lacks. So a second run finishes one that failed, adds a pool, a bridge or the guard later, or just prints a new line.
+
+A node is named after its host, so give each host its own name first. A firewall between the hosts has to pass UDP 5405 and 5406 (the ring's links), and TCP 61000 to 61100 (migrations and joins).
+
+# OPTIONS
+
+*--name* _NAME_
+	Of the cluster. Default: that of an existing ring, else domus.
+
+*--address* _IP_[,_IP_]
+	This host's addresses in the ring, one for each link. Every later host needs an address in each of these networks. Default: the default route's network and one more; a newcomer takes the addresses by which it reaches the others.
+
+*--ring-timeout* _MS_
+	Corosync's _token_, 300 to 4000. Default: 600. A join measures the round trip, and raises the timeout on all hosts if it is shorter than 40 of them.
+
+*--bridge-on* _NIC_|*none*
+	The card, bond or VLAN that carries the guests. Default: a bridge that is there, else a new br0 on the interface of the default route.
+
+*--pool* _PLACE_|*none*
+	Where the pool *default* keeps volumes. Default: a folder domus on a mounted NFS, Ceph, Gluster, GFS2 or OCFS2, else none.
+
+	_SERVER_:/_EXPORT_ is mounted at /srv/domus by NFS, with a line in /etc/fstab. The server has to allow root (no\_root\_squash).
+
+	/_FOLDER_ is one that all hosts see under that path.
+
+	/dev/_DISK_ is an empty disk that all hosts reach. It becomes the volume group domus; see *domus-storage*(7).
+
+	Hosts that join later mount the pool's NFS by themselves. On those that are members already, repeat the option.
+
+*--guard* *on*|*soft*|*off*
+	Fail over by watchdogs, from the third host on; see *domus-guard*(7). *soft* loads and accepts softdog. Default: on if the first host has a hardware watchdog.
+
+*--arbiter*
+	With *--join*: this host votes, and gets no guests, bridge or pool.
+
+*--invite* _SECONDS_
+	How long the next host's token lasts; at most and by default 1800. With 0 there is none, and this host's earlier one ends.
+
+*--yes*, *--dry-run*
+	Do not ask; only show the plan.
+
+*--json*
+	Prints an object whose _result_ has _cluster_, _node_, _token_, and the texts _facts_, _proposal_, _steps_ and _left_. All else goes to the standard error.
+
+The exit statuses are those of *domus*(8). Work that is left to a person is no failure.
+
+# JOINING
+
+A token is an address and a secret of 256 bits. The secret is the pre-shared key of a TLS 1.3 connection, so it proves each host to the other. Only a process of the inviting host knows it.
+The token ends with its time, with that host's next token or reboot, or when a host is let in. Reading the plan and saying no does not use it up.
+
+*A person who has the token can join, and then controls the cluster.* Setup wipes it from its command line at once, but sudo and the shell's history keep it. *--join -* reads it from the input.
+
+The inviting host has the newcomer added to every corosync.conf, reloads the ring, and sends the key. The ring does not stop. All listed hosts have to be in the ring, with their agents.
+If the newcomer is not in the ring after 60 s, both sides take their changes back. *two_node* is set for two hosts and removed for three.
+
+A host that was installed anew joins the same way, with its old name and addresses.
+
+## A ring that exists
+
+Setup replaces no corosync.conf but Debian's sample. Say *domus setup* on one host of the ring, and *--join* on the others. Setup adds further hosts to a ring that was written by hand.
+It edits no ring of Pacemaker or Proxmox, and none with a quorum device: add the host with their tools first.
+
+# THE BRIDGE
+
+The bridge takes over the interface's MAC address, addresses and routes. With ifupdown, setup rewrites the interface's stanza. With systemd-networkd it adds the files 0-domus-\* to /etc/systemd/network.
+
+*The old network returns after 30 s unless you type yes*, also if your terminal has died. With *--yes* setup confirms by itself, once the address is back and the gateway or the inviting host answers.
+
+Setup prints what to do instead if NetworkManager, netplan or cloud-init manages the interface, if it has aliases, drop-in files or commands that name it, or if the host is in a ring with others already.
+
+# LEAVING
+
+*--leave* moves this host's guests away and takes it out of the cluster. It stops no guest: if one cannot move, the host stays a drained member. The last host leaves only when no guest runs.
+Then setup disables the services, and removes the ring and the NFS mount if it has made them. The ledger moves to /var/lib/domus/left-_DATE_. Volumes stay. So does the bridge, which carries the host's address.
+
+*--forget* _NODE_, on a member, removes a host that is gone for good from the cluster and from every corosync.conf. If it had guests, it has to be proven off first.
+A forgotten host still has the ring's key. If it ever runs again, say *--leave --force* there: that clears a host without a majority, provided that no guest runs on it.
+
+# FILES
+
+/var/lib/domus/setup.json
+	The choices that this host hands to the next one.
+
+/var/backups/domus-setup/
+	Each file that setup has replaced.
+
+/run/domus-setup-bridge.log
+	What the network's tools said.
+
+# SEE ALSO
+
+*domus*(8), *domus-guard*(7), *corosync.conf*(5)

@@ -1,0 +1,127 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The command line of domus setup. */
+#include "setup.h"
+
+#include "base/meant.h"
+
+#include <stdio.h>
+
+enum job { HOST = 1, JOIN = 2, LEAVE = 4, FORGET = 8, ALL = 15 };
+
+static const struct option_info {
+	const char *name, *argument, *pattern;
+	enum job jobs;
+	const char *help;
+} table[OPTION_MAX] = {
+	[OPTION_JOIN] = { "--join", "TOKEN", "(?s).*", JOIN,
+			  "join the cluster that printed TOKEN; - reads it from the input" },
+	[OPTION_LEAVE] = { "--leave", NULL, "", LEAVE,
+			   "empty this host, and take it out of cluster and ring" },
+	[OPTION_FORGET] = { "--forget", "NODE", CONF_NAME, FORGET,
+			    "take a host out that is gone for good" },
+	[OPTION_NAME] = { "--name", "NAME", CONF_NAME, HOST,
+			  "of a new cluster: letters, digits, '.', '-' and '_'" },
+	[OPTION_ADDRESS] = { "--address", "IP[,IP]", "[0-9a-f.:]+(,[0-9a-f.:]+){0,7}", HOST | JOIN,
+			     "this host's addresses in the ring, one for each network" },
+	[OPTION_RING_TIMEOUT] = { "--ring-timeout", "MS", "[3-9]\\d\\d|[1-3]\\d{3}|4000", HOST,
+				  "corosync's token of a new ring, 300 to 4000; default: 600" },
+	[OPTION_BRIDGE_ON] = { "--bridge-on", "NIC", NET_NAME, HOST | JOIN,
+			       "the card, bond or VLAN of the guests' bridge, or none" },
+	[OPTION_POOL] = { "--pool", "PLACE", "none|" SETUP_PATH "|" SETUP_EXPORT, HOST,
+			  "a shared /FOLDER, an NFS SERVER:/EXPORT, an empty /dev/DISK, or none" },
+	[OPTION_GUARD] = { "--guard", "MODE", "on|soft|off", HOST,
+			   "fail over by watchdogs: on, soft (softdog too) or off" },
+	[OPTION_ARBITER] = { "--arbiter", NULL, "", JOIN, "join to vote, and to run no guests" },
+	[OPTION_INVITE] = { "--invite", "SECONDS", "\\d{1,3}|1[0-7]\\d\\d|1800", HOST | JOIN,
+			    "how long the next host's token lasts, 0 to 1800; default: 1800" },
+	[OPTION_FORCE] = { "--force", NULL, "", LEAVE,
+			   "leave without a majority: for a host that the others have forgotten" },
+	[OPTION_YES] = { "--yes", NULL, "", ALL, "do not ask" },
+	[OPTION_DRY_RUN] = { "--dry-run", NULL, "", ALL, "only say what would be done" },
+	[OPTION_JSON] = { "--json", NULL, "", ALL, "the answer as JSON, for programs" },
+	[OPTION_HELP] = { "--help", NULL, "", ALL, "this help" },
+};
+
+void options_help(void)
+{
+	puts("usage: domus setup [OPTIONS]\n\n"
+	     "  makes this host the first of a cluster; on a member, invites the next host\n\n"
+	     "options:");
+	for (const struct option_info *o = table; o < table + OPTION_MAX; o++)
+		printf("  %-20s  %s\n", fmt("%s %s", o->name, o->argument ?: ""), o->help);
+	puts("\nMore: man 8 domus-setup");
+}
+
+static int find_option(const char *word, struct err *ret_err)
+{
+	const char *name = capture("\\A(-[^=\\s]{0,20})", word);
+	struct meant meant = meant_begin(name, strlen(name));
+
+	for (int o = 0; o < OPTION_MAX; o++) {
+		if (g_str_equal(table[o].name, name))
+			return o;
+		meant_try(&meant, table[o].name);
+	}
+	if (!*name) /* it may be a token, and is not repeated */
+		return err_set(ret_err, -EINVAL,
+			       "it takes options only, which begin with two plain hyphens: see: "
+			       "domus setup --help");
+	if (meant.best)
+		return err_set(ret_err, -EINVAL, "unknown option \"%s\": did you mean %s?", name,
+			       meant.best);
+	return err_set(ret_err, -EINVAL, "unknown option \"%s\": see: domus setup --help", name);
+}
+
+static int take_value(struct setup *s, int option, char *value, struct err *ret_err)
+{
+	const struct option_info *o = &table[option];
+
+	if (!value && o->argument)
+		return err_set(ret_err, -EINVAL, "%s: %s is missing", o->name, o->argument);
+	s->options[option] = value ? capture("(?s)\\A\\s*(.*?)\\s*\\z", value) : "";
+	if (value && option == OPTION_JOIN)
+		memset(value, '*', strlen(value));
+	if (matches(o->pattern, s->options[option]))
+		return 0;
+	if (!o->argument)
+		return err_set(ret_err, -EINVAL, "%s takes no argument", o->name);
+	return err_set(ret_err, -EINVAL, "%s: \"%.80s\" is no %s (%s)", o->name, s->options[option],
+		       o->argument, o->help);
+}
+
+static int check_job(const struct setup *s, struct err *ret_err)
+{
+	const struct option_info *job = NULL;
+
+	for (int o = OPTION_JOIN; o <= OPTION_FORGET; o++)
+		if (s->options[o])
+			job = &table[o];
+	for (int o = 0; o < OPTION_MAX; o++) {
+		if (!s->options[o] || table[o].jobs & (job ? job->jobs : HOST))
+			continue;
+		if (job)
+			return err_set(ret_err, -EINVAL, "%s does not go with %s", table[o].name,
+				       job->name);
+		return err_set(ret_err, -EINVAL, "%s needs %s", table[o].name,
+			       table[o].jobs == JOIN ? "--join" : "--leave");
+	}
+	return 0;
+}
+
+int options_read(struct setup *s, int argc, char **argv, struct err *ret_err)
+{
+	for (int i = 1; i < argc; i++) {
+		int option = find_option(argv[i], ret_err);
+		char *value = strchr(argv[i], '=');
+
+		if (option < 0)
+			return option;
+		if (value)
+			value++;
+		else if (table[option].argument)
+			value = argv[++i];
+		if (take_value(s, option, value, ret_err) < 0)
+			return ret_err->code;
+	}
+	return check_job(s, ret_err);
+}

@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The running ring, and changes of its list of nodes on all hosts. All calls block.
+ *
+ * A change travels through the ring itself. Each agent hands it to `domus-setup --take-change`
+ * (agentd/desk.h) and returns the answer, so hosts need no further port or trust. */
+#ifndef DOMUS_SETUP_RING_H
+#define DOMUS_SETUP_RING_H
+
+#include "conf.h"
+
+#define RING_ARRIVAL_S 60
+
+unsigned ring_self(void);   /* this node's id; 0: corosync does not answer */
+bool ring_has(unsigned id); /* that node is a member now */
+/* A node of @c that is no member now, apart from @except; NULL: all are there. */
+const struct conf_node *ring_missing(const struct conf *c, unsigned except);
+int ring_read(struct conf *ret, struct err *ret_err); /* this host's file */
+/* -EPERM if setup must leave the list of nodes to another tool; the text names that tool. */
+int ring_check_ours(const struct conf *c, struct err *ret_err);
+
+/* Takes the whole ring's lock for changes, until this process ends. -EBUSY: another has it. */
+int ring_lock(struct err *ret_err);
+/* -EAGAIN if a host other than @except is away: it would come back with an old list. */
+int ring_check_complete(const struct conf *c, unsigned except, struct err *ret_err);
+/*
+ * Has each host of @c change its file, but for the changed node itself. Then reloads the ring, unless
+ * @change names a reloader. After a failure some hosts may have the change: repeat it, or take it back.
+ */
+int ring_change(const struct conf *c, const struct conf_change *change, struct err *ret_err);
+/* Changes this host's file alone. */
+int ring_take(const struct conf_change *change, struct err *ret_err);
+
+#endif
