@@ -7,10 +7,13 @@
 #include <endian.h>
 #include <fcntl.h>
 #include <jansson.h>
+#include <linux/posix_acl.h>
+#include <linux/posix_acl_xattr.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #define FDSET      "/dev/fdset/"
@@ -25,13 +28,27 @@ struct loan {
 
 /*
  * QEMU before 9.1 closes a removed descriptor only while the guest runs, and an open device cannot be
- * unmapped. So for a guest that stands still, a device's node gets QEMU's group until it is unmapped.
+ * unmapped. So for a guest that stands still, a device's node is opened to QEMU's user until it is unmapped.
+ * That takes an access list: udev may still be about to set the group of a new device.
  */
-static bool open_to_group(const struct domain *d, int fd, int flags, const struct stat *st)
+static bool open_to_user(const struct domain *d, int fd, int flags, const struct stat *st)
 {
+	const uint16_t both = htole16(ACL_READ | ACL_WRITE);
+	const struct {
+		struct posix_acl_xattr_header header;
+		struct posix_acl_xattr_entry entries[5];
+	} list = { { htole32(POSIX_ACL_XATTR_VERSION) },
+		   {
+			   { htole16(ACL_USER_OBJ), both, 0 },
+			   { htole16(ACL_USER), both, htole32(LAUNCH_USER(d->info.pid)) },
+			   { htole16(ACL_GROUP_OBJ), 0, 0 },
+			   { htole16(ACL_MASK), both, 0 },
+			   { htole16(ACL_OTHER), 0, 0 },
+		   } };
+
 	return S_ISBLK(st->st_mode) && !state_runs(d->info.state) &&
 	       (flags & O_ACCMODE) == O_RDWR &&
-	       fchown(fd, (uid_t)-1, LAUNCH_USER(d->info.pid)) == 0 && fchmod(fd, 0660) == 0;
+	       fsetxattr(fd, "system.posix_acl_access", &list, sizeof(list), 0) == 0;
 }
 
 /* A file that cannot be opened keeps its name, so that QEMU's answer names it. */
@@ -45,7 +62,7 @@ static void lend_file(struct loan *l, json_t *node, int flags)
 
 	if (fd < 0)
 		return;
-	if (fstat(fd, &st) < 0 || open_to_group(l->d, fd, flags, &st)) {
+	if (fstat(fd, &st) < 0 || open_to_user(l->d, fd, flags, &st)) {
 		close(fd);
 		return;
 	}
