@@ -199,7 +199,7 @@ static void check_voters(const struct check_facts *f, findings *ret)
 {
 	static const struct advice one = {
 		SEVERITY_NOTE, "when it is lost nothing is taken over, and with its disk the ledger is gone",
-		"add nodes, best two: domus cluster join on them; and keep exports (domus ledger export)"
+		"add nodes, best two: domus setup prints the line for the next one; and keep exports (domus ledger export)"
 	};
 	static const struct advice two = {
 		SEVERITY_WARNING, "both are needed: when one is lost, the other can order nothing, and recover no guest",

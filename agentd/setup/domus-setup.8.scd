@@ -34,7 +34,7 @@ A node is named after its host, so give each host its own name first. A firewall
 	Corosync's _token_, 300 to 4000. Default: 600. A join measures the round trip, and raises the timeout on all hosts if it is shorter than 40 of them.
 
 *--bridge-on* _NIC_|*none*
-	The card, bond or VLAN that carries the guests. Default: a bridge that is there, else a new br0 on the interface of the default route.
+	The card, bond or VLAN that carries the guests. Default: a bridge that is there, else a new br0 on the interface of the default route. If the inviting host has chosen another interface, a newcomer takes the one of that name.
 
 *--pool* _PLACE_|*none*
 	Where the pool *default* keeps volumes. Default: a folder domus on a mounted NFS, Ceph, Gluster, GFS2 or OCFS2, else none.

@@ -114,6 +114,38 @@ static void plan_new_bridge(struct setup *s, const struct nic *port)
 		   fmt("%s on %s, by %s [--bridge-on]", b->name, port->name, tool));
 }
 
+/* @outlet: the bridge that is there, or the port of the new one. */
+static void wish_port(struct setup *s, const struct nic *outlet)
+{
+	const struct nic *nic;
+
+	s->wishes.port = outlet == s->nics.v ? "" : outlet->name;
+	vec_each(nic, &s->nics)
+		if (*s->wishes.port && is_bridge(outlet) && g_str_equal(nic->master, outlet->name))
+			s->wishes.port = nic->name;
+}
+
+/* If the guests' network is not the default route's, a guess would cut off each guest that comes here. */
+static int plan_on_port(struct setup *s, const struct nic *port, struct err *ret_err)
+{
+	if (!port)
+		port = *s->wishes.port ? net_find(&s->nics, s->wishes.port) : s->nics.v;
+	if (!port)
+		return err_set(ret_err, -EINVAL,
+			       "the inviting host has its guests on %s: name this host's way into "
+			       "that network with --bridge-on",
+			       s->wishes.port);
+	if (*port->master)
+		return err_set(ret_err, -EINVAL, "%s is a part of %s: say --bridge-on %s",
+			       port->name, port->master, port->master);
+	if (system_has(fmt("/sys/class/net/%s", s->wishes.bridge)))
+		return err_set(ret_err, -EEXIST, "%s is there already, without %s",
+			       s->wishes.bridge, port->name);
+	plan_new_bridge(s, port);
+	wish_port(s, port);
+	return 0;
+}
+
 int plan_bridge(struct setup *s, struct err *ret_err)
 {
 	const char *option = s->options[OPTION_BRIDGE_ON];
@@ -132,19 +164,12 @@ int plan_bridge(struct setup *s, struct err *ret_err)
 			       "--bridge-on: this host has no card, bond or VLAN named %s", option);
 	if (bridge) {
 		s->wishes.bridge = bridge->name;
+		wish_port(s, bridge);
 		report_add(s->proposal, "bridge",
 			   fmt("%s, which is there [--bridge-on]", bridge->name));
 		return 0;
 	}
 	if (matches("|none", s->wishes.bridge))
 		s->wishes.bridge = "br0";
-	port = port ?: &s->nics.v[0];
-	if (*port->master)
-		return err_set(ret_err, -EINVAL, "%s is a part of %s: say --bridge-on %s",
-			       port->name, port->master, port->master);
-	if (system_has(fmt("/sys/class/net/%s", s->wishes.bridge)))
-		return err_set(ret_err, -EEXIST, "%s is there already, without %s",
-			       s->wishes.bridge, port->name);
-	plan_new_bridge(s, port);
-	return 0;
+	return plan_on_port(s, port, ret_err);
 }

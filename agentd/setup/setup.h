@@ -43,6 +43,7 @@ enum option {
 /* Choices that each host keeps and hands to the next one. "": not chosen. */
 struct wishes {
 	const char *bridge;         /* its name, or "none" */
+	const char *port;           /* of the bridge, unless that carries the default route */
 	const char *guard;          /* on, soft or off */
 	const char *export, *mount; /* of the NFS server with the pool, and where it is mounted */
 	const char *role;           /* how this host enters: first, member or arbiter */

@@ -11,6 +11,7 @@ struct wishes wishes_in(const json_t *json)
 {
 	return (struct wishes){
 		.bridge = checked(json, "bridge", NET_NAME),
+		.port = checked(json, "port", NET_NAME),
 		.guard = checked(json, "guard", "on|soft|off"),
 		.export = checked(json, "export", SETUP_EXPORT),
 		.mount = checked(json, "mount", SETUP_PATH),
@@ -20,8 +21,9 @@ struct wishes wishes_in(const json_t *json)
 
 json_t *wishes_out(const struct wishes *w)
 {
-	return json_pack("{s:s, s:s, s:s, s:s, s:s}", "bridge", w->bridge, "guard", w->guard,
-			 "export", w->export, "mount", w->mount, "role", w->role);
+	return json_pack("{s:s, s:s, s:s, s:s, s:s, s:s}", "bridge", w->bridge, "port", w->port,
+			 "guard", w->guard, "export", w->export, "mount", w->mount, "role",
+			 w->role);
 }
 
 struct wishes wishes_read(void)

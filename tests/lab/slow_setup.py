@@ -134,3 +134,14 @@ def test_a_host_that_was_installed_anew(make_lab) -> None:
     lab.wait_quorate([n1, n2])
     set_up(n3, "--join", set_up(n1)["token"])
     expect_ring(n1, n2, n3)
+
+
+def test_guests_in_a_network_of_their_own(make_lab) -> None:
+    n1, n2 = make_lab(2, empty=True, links=2).nodes
+    n1.exec("ip", "address", "flush", "second")
+    n2.shell("ip address flush second && ip link set second down && ip link set second name other")
+    token = set_up(n1, "--bridge-on", "second")["token"]
+    assert "has its guests on second" in refused(n2, "--join", token, status=2)
+    n2.exec("ip", "link", "set", "other", "name", "second")
+    set_up(n2, "--join", token)
+    assert [node.exec("ls", "/sys/class/net/br0/brif").stdout for node in (n1, n2)] == ["second\n"] * 2
