@@ -278,6 +278,7 @@ struct ledger_status {
 	bool joining;
 	struct id cluster, store;
 	bool has_view, quorate;
+	bool unheard;			/* this store is blank, and a member may not have said yet that it has a ledger */
 	bool open;			/* the term is open: its OPEN is committed */
 	uint8_t version;		/* that is spoken in the view */
 	uint8_t version_all;		/* that all voters and all members are known to speak; 0: not all are here */

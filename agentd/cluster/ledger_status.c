@@ -130,6 +130,17 @@ bool ledger_current(const struct ledger *l)
 }
 
 /* What LEDGER_CHANGED is about. */
+static bool has_unheard(const struct ledger *l)
+{
+	for (size_t i = 0; i < l->members.n; i++) {
+		const struct member *m = &l->members.v[i];
+
+		if (m->node != l->conf.node && !m->spoken)
+			return true;
+	}
+	return !l->view.known;
+}
+
 static struct ledger_status summary(const struct ledger *l)
 {
 	struct ledger_status st = {
@@ -146,6 +157,7 @@ static struct ledger_status summary(const struct ledger *l)
 		.differs = l->repair.needed,
 	};
 
+	st.unheard = st.role == LEDGER_BLANK && has_unheard(l);
 	st.caught_up = is_caught_up(l);
 	for (size_t i = 0; i < l->members.n && st.n_silent < LEDGER_VOTERS_MAX; i++) {
 		if (l->members.v[i].silent)
@@ -156,7 +168,7 @@ static struct ledger_status summary(const struct ledger *l)
 
 static bool same(const struct ledger_status *a, const struct ledger_status *b)
 {
-	return a->role == b->role && a->joining == b->joining &&
+	return a->role == b->role && a->joining == b->joining && a->unheard == b->unheard &&
 	       id_equal(&a->cluster, &b->cluster) && a->has_view == b->has_view &&
 	       a->quorate == b->quorate && a->open == b->open && a->term == b->term &&
 	       a->leader == b->leader && a->version == b->version && a->differs == b->differs && a->caught_up == b->caught_up &&

@@ -284,7 +284,12 @@ static int can_begin(const struct api *api, bool joins, struct err *ret_err)
 	if (s.ledger.role != LEDGER_BLANK && s.ledger.role != LEDGER_LEFT)
 		return 0;
 	engine_settings(api->engine, &settings);
-	return check_beginning(&settings, joins, s.node_name, ret_err);
+	if (check_beginning(&settings, joins, s.node_name, ret_err) < 0)
+		return ret_err->code;
+	/* An agent that has just started would otherwise found a second cluster in the ring. */
+	if (!joins && s.ledger.unheard)
+		return err_set(ret_err, -EAGAIN, "not every agent of the ring has said yet whether it has a cluster: see that they and corosync run");
+	return 0;
 }
 
 /* Of init, which has a name for the cluster, and of join. */

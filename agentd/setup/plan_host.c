@@ -1,7 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The plan for the first host, and what it shares with that of a newcomer. */
+#include "ring.h"
 #include "setup.h"
 
+#define RING_S  15
 #define AGENT_S 60
 #define OLD_KEY CONF_KEY_PATH ".before-domus"
 
@@ -70,11 +72,28 @@ void plan_new_ring(struct setup *s, const struct conf_node *self, const char *te
 	steps_run(&p->forth, "systemctl", "restart", "corosync");
 }
 
+/* A ring begins with this host alone, and would not show a cluster that the others have. */
+static int await_others(struct setup *s, struct err *ret_err)
+{
+	gint64 deadline = system_deadline(RING_S);
+	const struct conf_node *away;
+
+	(void)ret_err;
+	while ((away = ring_missing(&s->conf, 0)) && system_pause(deadline))
+		continue;
+	if (away)
+		report_left(s, fmt("%s is not in the ring\n    start corosync there", away->name));
+	return 0;
+}
+
 void plan_old_ring(struct setup *s)
 {
 	report_add(s->proposal, "ring", "the one in " CONF_PATH ", unchanged");
-	if (!s->is_member)
-		steps_run(&s->phases[PHASE_RING].forth, "systemctl", "start", "corosync");
+	if (s->is_member)
+		return;
+	steps_run(&s->phases[PHASE_RING].forth, "systemctl", "start", "corosync");
+	steps_call(&s->phases[PHASE_RING].forth, await_others,
+		   "wait for the other hosts in the ring");
 }
 
 static int await_agent(struct setup *s, struct err *ret_err)

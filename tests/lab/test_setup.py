@@ -1,9 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 """`domus setup` on empty hosts, with the real corosync and ifupdown. slow_setup.py has what waits for time limits."""
 
+import os
 import signal
 from pathlib import Path
 
+import labtext
 from clusterkit import Cluster
 from labempty import SAMPLE
 from labkit import domus
@@ -93,3 +95,17 @@ def test_a_certificate_is_no_proof(make_lab, tmp_path) -> None:
     n1.start("server.log", "openssl", "s_server", "-www", "-accept", f"{n1.address}:61100", "-cert", pem)
     wait_for(lambda: ":61100" in n1.exec("ss", "-ltn").stdout, 20, "the server does not listen", 0.02)
     assert "does not share" in refused(n2, "--join", f"{n1.address}_{'0' * 64}")
+
+
+def test_no_second_cluster_begins_in_a_ring(make_lab) -> None:
+    """n2's agent is new, and n1's has not answered it yet."""
+    n1, n2 = make_lab(2, empty=True).nodes
+    for node in (n1, n2):
+        (node.folder / "etc/corosync.conf").write_text(labtext.corosync_conf("theirs", 2, 1000, 0))
+        node.corosync("start")
+    set_up(n1)
+    agent = n1.daemon_pid("agent")
+    os.kill(agent, signal.SIGSTOP)
+    assert "not every agent" in refused(n2, status=1)
+    os.kill(agent, signal.SIGCONT)
+    assert "has a ledger already" in refused(n2, status=1)
