@@ -40,7 +40,21 @@ static const char *reboot_words(const json_t *host)
 	return cli_bool(host, "needs_reboot") ? "needed, left to you" : "no";
 }
 
-static void add_host(struct text_table *t, const json_t *host, bool foretells)
+/* Of an update that runs no more. */
+static struct line step_words(const json_t *update, const char *step)
+{
+	struct line words;
+
+	if (!strcmp(step, "done"))
+		STRCPY(words.text, step);
+	else if (!strcmp(step, "waiting"))
+		STRCPY(words.text, "not done");
+	else
+		STRCPY(words.text, SAY(cli_str(update, "state"), " while ", step));
+	return words;
+}
+
+static void add_host(struct text_table *t, const json_t *update, const json_t *host, bool foretells)
 {
 	bool known = strcmp(cli_str(host, "step"), "looking") != 0;
 	const char *packages = cli_str(host, "packages");
@@ -48,7 +62,7 @@ static void add_host(struct text_table *t, const json_t *host, bool foretells)
 
 	text_cell(t, cli_str(host, "node"));
 	if (!foretells)
-		text_cell(t, cli_str(host, "step"));
+		text_cell(t, step_words(update, cli_str(host, "step")).text);
 	else if (known && guests)
 		text_cell(t, SAY(NUM(guests), cli_bool(host, "empties") ? " would leave and return"
 									: " would stay"));
@@ -68,7 +82,7 @@ static void print_hosts(struct cli *cli, const json_t *update)
 	size_t i;
 
 	json_array_foreach(json_object_get(update, "hosts"), i, host)
-		add_host(&t, host, foretells);
+		add_host(&t, update, host, foretells);
 	if (i)
 		text_table_print(&t, cli->io->out);
 	text_table_free(&t);
@@ -131,6 +145,10 @@ static int watch(struct cli *cli, struct reply *r)
 	int rc = r->current || is_in(r->result, "none") ? 0 : ask_again(cli, r);
 	struct line last = { "" };
 
+	if (rc == 0 && is_in(r->result, "running") && !cli_flag(cli, OPT_JSON) &&
+	    !cli_bool(r->result, "dry_run"))
+		fputs("the cluster goes on after Ctrl-C; domus cluster update --cancel ends it\n",
+		      cli->io->out);
 	while (rc == 0 && is_in(r->result, "running")) {
 		if (!cli_flag(cli, OPT_JSON) && strcmp(last.text, cli_str(r->result, "text")))
 			print_text(cli, "", r->result);

@@ -64,7 +64,7 @@ One or two nodes take no orders while an agent restarts. A single node needs its
 
 # THE HOST'S PROGRAM
 
-No command travels between hosts. Each host runs _/etc/domus/update_ if that is there, else *domus-update-apt*. The latter asks nothing, keeps changed configuration files, and removes no package. The arguments are:
+No command travels between hosts. Each host runs _/etc/domus/update_ if that is there, else *domus-update-apt*. The agent's *--secrets-dir* moves that folder. domus-update-apt asks nothing, keeps changed configuration files, and removes no package. The arguments are:
 
 *look* all|domus
 	Prints a line for each new package: *keep* _NAME_, *empty* _NAME_ or *reboot* _NAME_. The word *reboot* alone says that a reboot is due anyway.

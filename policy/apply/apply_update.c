@@ -114,7 +114,7 @@ int apply_update_begin(struct model *m, const struct command *c, struct err *ret
 		begin(m, c);
 	else if (!means_the_same(m, c))
 		return err_set(ret_err, -EBUSY,
-			       "an update with other nodes or options is %s: see it with --follow, "
+			       "another update is %s: see it with --follow, "
 			       "or end it with --cancel",
 			       update_state_text(m->update.state));
 	else if (m->update.state == UPDATE_STOPPED)

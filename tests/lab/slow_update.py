@@ -134,3 +134,13 @@ def test_from_the_last_release(make_lab: Callable[..., Lab], build: Path) -> Non
     wait_for(lambda: cluster.ask("status")["level"] == 8, 20, "the level does not rise")
     expect(n1.update(), 0, "the update is done")
     assert cluster.page().boot == boot
+
+
+def test_a_program_that_cannot_run(make_lab: Callable[..., Lab]) -> None:
+    (n1,) = hosts(formed(make_lab(1)), "keep domus\n")
+    for mode, text in ((0o644, "chmod +x"), (0o777, "chmod o-w")):
+        n1.program.chmod(mode)
+        expect(n1.update("--dry-run"), REFUSED, text)
+    n1.program.chmod(0o755)
+    n1.program.write_bytes(n1.program.read_bytes().replace(b"\n", b"\r\n"))
+    expect(n1.update("--dry-run"), REFUSED, "Windows line ends")
