@@ -36,7 +36,7 @@ static void on_end(void *ctx, const struct child_end *end)
 	d->child = NULL;
 	if (end->status != 0)
 		err_set(&d->outcome, -EIO, "%s", *end->err ? end->err : "domus-setup was killed");
-	log_info("another host has asked for a change of corosync.conf: %s",
+	log_info("domus setup on another host has asked for a change here: %s",
 		 end->status ? d->outcome.text : "done");
 	answer(d);
 }

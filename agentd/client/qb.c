@@ -113,7 +113,7 @@ static enum reply_code not_connected(int err, const char *service, struct err *r
 	}
 	err_set(ret_err, -err,
 		"no agent answers here as \"%s\" (%s): is domus-agentd running on this node? "
-		"From another machine say: domus --host NODE ...",
+		"On a new host say: domus setup; from another machine: domus --host NODE ...",
 		service, strerror(err));
 	return REPLY_NO_AGENT;
 }

@@ -45,7 +45,7 @@ static int answer_ping(struct visit *v, struct err *ret_err)
 static int answer_look(struct visit *v, struct err *ret_err)
 {
 	json_auto_t *status = look_ask_agent("status", NULL);
-	struct wishes wishes = wishes_read();
+	struct wishes wishes = wishes_offer();
 
 	if (!look_is_current(status))
 		return err_set(ret_err, -EAGAIN,

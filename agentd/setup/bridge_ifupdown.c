@@ -52,8 +52,9 @@ static int sort_line(struct rewrite *r, const char *line, struct err *ret_err)
 		to = matches(OF_PORT, word) ? r->port : r->bridge;
 	if ((to == r->bridge && (names_port || matches(OF_OTHER_KINDS, word))) ||
 	    strstr(method, "inherits") || (r->inside && *word && g_str_has_suffix(line, "\\")))
-		return err_set(ret_err, -ENOTSUP,
-			       "setup cannot carry the line \"%s ...\" of %s over", word, port);
+		return err_set(ret_err, -ENOTSUP, "the line \"%s ...\" of %s %s", word, port,
+			       g_str_has_suffix(line, "\\") ? "is continued by a backslash"
+							    : "may not fit a bridge");
 	if (*method)
 		begin_stanza(r, method);
 	else

@@ -16,12 +16,15 @@
 #define MESSAGE_MAX (256 << 10)
 #define HANDSHAKE_S 10
 
+/* A mail may have put quotes and invisible signs around it, and a line break into its secret. */
 int token_parse(const char *text, struct token *ret, struct err *ret_err)
 {
-	ret->address = capture("\\A(.*)_[0-9a-f]{64}\\z", text);
-	if (!g_hostname_is_ip_address(ret->address) ||
-	    !OPENSSL_hexstr2buf_ex(ret->secret, sizeof(ret->secret), NULL, strrchr(text, '_') + 1,
-				   '\0'))
+	g_auto(GStrv) parts = g_strsplit_set(capture("_([0-9a-f \t\r\n]*)", text), " \t\r\n", -1);
+	g_autofree char *digits = g_strjoinv("", parts);
+
+	ret->address = capture("([0-9a-f.:]+)_", text);
+	if (!g_hostname_is_ip_address(ret->address) || strlen(digits) != 2 * sizeof(ret->secret) ||
+	    !OPENSSL_hexstr2buf_ex(ret->secret, sizeof(ret->secret), NULL, digits, '\0'))
 		return err_set(ret_err, -EINVAL,
 			       "that is not a whole token: copy it again from what \"domus setup\" "
 			       "prints on a member");

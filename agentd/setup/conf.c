@@ -148,7 +148,7 @@ static const char *node_section(const struct conf_node *node)
 
 const char *conf_new(const char *cluster, const struct conf_node *first, unsigned token_ms)
 {
-	return fmt(CONF_MARK "totem {\n"
+	return fmt(CONF_MARK "\ntotem {\n"
 			     "    version: 2\n"
 			     "    cluster_name: %s\n"
 			     "    transport: knet\n"

@@ -8,7 +8,7 @@
 #define CONF_PATH         "/etc/corosync/corosync.conf"
 #define CONF_KEY_PATH     "/etc/corosync/authkey"
 /* The first line of a file that setup has brought to this host, and may take away again. */
-#define CONF_MARK         "# Made by domus setup. Keep it alike on all hosts.\n"
+#define CONF_MARK         "# Made by domus setup"
 #define CONF_NAME         "[A-Za-z0-9][A-Za-z0-9._-]{0,62}" /* of a node or a cluster */
 #define CONF_LINKS_MAX    8
 #define CONF_NODES_MAX    64

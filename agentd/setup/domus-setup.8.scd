@@ -30,6 +30,8 @@ A node is named after its host, so give each host its own name first. A firewall
 *--address* _IP_[,_IP_]
 	This host's addresses in the ring, one for each link. Every later host needs an address in each of these networks. Default: the default route's network and one more; a newcomer takes the addresses by which it reaches the others.
 
+	To drop the second link later, delete the lines *ring1\_addr* from corosync.conf on all hosts, and say *corosync-cfgtool -R*.
+
 *--ring-timeout* _MS_
 	Corosync's _token_, 300 to 4000. Default: 600. A join measures the round trip, and raises the timeout on all hosts if it is shorter than 40 of them.
 
@@ -72,7 +74,7 @@ The token ends with its time, with that host's next token or reboot, or when a h
 *A person who has the token can join, and then controls the cluster.* Setup wipes it from its command line at once, but sudo and the shell's history keep it. *--join -* reads it from the input.
 
 The inviting host has the newcomer added to every corosync.conf, reloads the ring, and sends the key. The ring does not stop. All listed hosts have to be in the ring, with their agents.
-If the newcomer is not in the ring after 60 s, both sides take their changes back. *two_node* is set for two hosts and removed for three.
+If the newcomer is not in the ring after 60 s, both sides take their changes back. *two\_node* is set for two hosts and removed for three.
 
 A host that was installed anew joins the same way, with its old name and addresses.
 
@@ -87,7 +89,9 @@ The bridge takes over the interface's MAC address, addresses and routes. With if
 
 *The old network returns after 30 s unless you type yes*, also if your terminal has died. With *--yes* setup confirms by itself, once the address is back and the gateway or the inviting host answers.
 
-Setup prints what to do instead if NetworkManager, netplan or cloud-init manages the interface, if it has aliases, drop-in files or commands that name it, or if the host is in a ring with others already.
+Setup prints what to do instead if NetworkManager, netplan or cloud-init manages the interface, if it has aliases, drop-in files or commands that name it, or if its files do not name the address and gateway in use.
+
+The move takes a member out of the ring for a moment. So to add a bridge later, say *domus disarm*, then *domus setup --bridge-on* _NIC_ on one host after the other, then *domus arm*. Beside Pacemaker or Proxmox, which would fence the host, setup leaves it to you.
 
 # LEAVING
 

@@ -3,6 +3,8 @@
 #include "ring.h"
 #include "setup.h"
 
+#include "base/saved.h"
+
 #include <sys/timex.h>
 #include <unistd.h>
 
@@ -87,6 +89,21 @@ static int look_at_agent(struct setup *s, struct err *ret_err)
 		       "systemctl start corosync domus-agentd");
 }
 
+static int check_conf(struct setup *s, struct err *ret_err)
+{
+	const char *text = s->conf.text;
+
+	if (saved_mark_length(text, strlen(text)) || saved_is_wide(text, strlen(text) + 1))
+		return err_set(ret_err, -EPERM,
+			       CONF_PATH " has a byte order mark, which corosync cannot read: save "
+					 "it as plain UTF-8");
+	if (!ring_self() && system_run(WORDS("corosync", "-t"), true, NULL) < 0)
+		return err_set(ret_err, -EPERM,
+			       "corosync does not accept " CONF_PATH
+			       " (see: corosync -t): mend it, or move it away");
+	return 0;
+}
+
 int look_at_host(struct setup *s, struct err *ret_err)
 {
 	look_at_board(s);
@@ -98,6 +115,8 @@ int look_at_host(struct setup *s, struct err *ret_err)
 		return ret_err->code;
 	s->is_member = !matches("|blank|learner|left", text_at(s->status, "role"));
 	s->has_ring = is_ring_in_use(s);
+	if (s->has_ring && !s->options[OPTION_LEAVE] && check_conf(s, ret_err) < 0)
+		return ret_err->code;
 	s->voters = MAX(json_array_size(json_object_get(s->status, "voters")), 1);
 	s->cluster = text_at(s->status, "cluster");
 	s->node = s->has_ring ? text_at(s->status, "node") : "";

@@ -21,13 +21,18 @@ static const struct {
 static int take_change(void)
 {
 	json_auto_t *json = json_loadf(stdin, 0, NULL);
+	json_t *wishes = json_object_get(json, "wishes");
 	struct conf_change change;
 	struct err err;
+	int r;
 
-	if (conf_change_in(json, &change, &err) == 0 && ring_take(&change, &err) == 0)
-		return EXIT_SUCCESS;
-	fputs(err.text, stderr);
-	return EXIT_FAILURE;
+	if (wishes)
+		r = wishes_take(wishes, &err);
+	else
+		r = conf_change_in(json, &change, &err) ?: ring_take(&change, &err);
+	if (r < 0)
+		fputs(err.text, stderr);
+	return r < 0 ? EXIT_FAILURE : EXIT_SUCCESS;
 }
 
 static bool departs(const struct setup *s)
@@ -80,9 +85,7 @@ static int follow(struct setup *s, struct err *ret_err)
 			continue;
 		phase_back(&s->phases[i], s);
 		if (i == PHASE_CLUSTER)
-			printf("The steps before stay. Once the cause is mended, %s goes on from "
-			       "here.\n",
-			       s->options[OPTION_JOIN] ? "\"domus setup\"" : "the same command");
+			puts("The steps before stay. The same command goes on from here.");
 		return ret_err->code;
 	}
 	return 0;
@@ -98,6 +101,7 @@ static void conclude(struct setup *s, const char **ret_token)
 		return;
 	}
 	printf("\n%s is a member of cluster %s.\n", s->node, s->cluster);
+	wishes_share(s);
 	report_check(s);
 	if (invite(seconds ? (unsigned)atoi(seconds) : SETUP_INVITATION_S, ret_token, &err) < 0)
 		report_left(s, err.text);

@@ -27,7 +27,7 @@ static const struct option_info {
 				  "corosync's token of a new ring, 300 to 4000; default: 600" },
 	[OPTION_BRIDGE_ON] = { "--bridge-on", "NIC", NET_NAME, HOST | JOIN,
 			       "the card, bond or VLAN of the guests' bridge, or none" },
-	[OPTION_POOL] = { "--pool", "PLACE", "none|" SETUP_PATH "|" SETUP_EXPORT, HOST,
+	[OPTION_POOL] = { "--pool", "PLACE", "none|/[^\\x00-\\x1f]{0,200}|" SETUP_EXPORT, HOST,
 			  "a shared /FOLDER, an NFS SERVER:/EXPORT, an empty /dev/DISK, or none" },
 	[OPTION_GUARD] = { "--guard", "MODE", "on|soft|off", HOST,
 			   "fail over by watchdogs: on, soft (softdog too) or off" },
@@ -64,8 +64,8 @@ static int find_option(const char *word, struct err *ret_err)
 	}
 	if (!*name) /* it may be a token, and is not repeated */
 		return err_set(ret_err, -EINVAL,
-			       "it takes options only, which begin with two plain hyphens: see: "
-			       "domus setup --help");
+			       "it takes options only, which begin with two plain hyphens, and a "
+			       "token has no spaces: see: domus setup --help");
 	if (meant.best)
 		return err_set(ret_err, -EINVAL, "unknown option \"%s\": did you mean %s?", name,
 			       meant.best);
@@ -78,7 +78,7 @@ static int take_value(struct setup *s, int option, char *value, struct err *ret_
 
 	if (!value && o->argument)
 		return err_set(ret_err, -EINVAL, "%s: %s is missing", o->name, o->argument);
-	s->options[option] = value ? capture("(?s)\\A\\s*(.*?)\\s*\\z", value) : "";
+	s->options[option] = value ? capture("(?s)\\A *(.*?)[ \r\n]*\\z", value) : "";
 	if (value && option == OPTION_JOIN)
 		memset(value, '*', strlen(value));
 	if (matches(o->pattern, s->options[option]))

@@ -48,6 +48,37 @@ static const char *find_witness(const struct setup *s, const struct nic *port)
 	return port->gateway;
 }
 
+/* NULL if a short absence from the ring does no harm; else a remedy, or "". */
+static const char *ring_forbids(const struct setup *s)
+{
+	if (!s->has_ring || s->conf.n_nodes < 2)
+		return NULL;
+	if (system_has("/var/lib/pacemaker/cib/cib.xml") || system_has("/etc/pve"))
+		return "";
+	if (json_is_object(json_object_get(s->status, "disarmed")) && look_is_current(s->status))
+		return NULL;
+	return " (setup makes it between domus disarm and domus arm)";
+}
+
+/* The way back leads to what the files say. So they have to say what the host runs with now. */
+static int check_files_are_live(struct setup *s, struct err *ret_err)
+{
+	const struct nic *port = &s->bridge.port;
+	const char *files = steps_text(&s->phases[PHASE_BRIDGE].forth);
+	const char *live[] = { port->address, strchr(port->gateway, ':') ? "" : port->gateway };
+
+	for (size_t i = 0; i < G_N_ELEMENTS(live); i++) {
+		if (port->leased || !*live[i] ||
+		    *capture(fmt("(?i)^[^#\\n]*\\b(\\Q%s\\E)\\b", live[i]), files))
+			continue;
+		phase_free(&s->phases[PHASE_BRIDGE]);
+		return err_set(ret_err, -ENOTSUP,
+			       "%s runs with %s, which its configuration does not name", port->name,
+			       live[i]);
+	}
+	return 0;
+}
+
 static int plan_with_tool(struct setup *s, const char **ret_tool, struct err *ret_err)
 {
 	const struct bridge *b = &s->bridge;
@@ -58,8 +89,9 @@ static int plan_with_tool(struct setup *s, const char **ret_tool, struct err *re
 		return err_set(ret_err, -ENOTSUP, "this host's bridge is called %s", b->port.name);
 	if (system_has(fmt("/sys/class/net/%s/wireless", b->port.name)))
 		return err_set(ret_err, -ENOTSUP, "a wireless card cannot carry guests");
-	if (s->has_ring && s->conf.n_nodes > 1 && (*b->port.address || b->stacked))
-		return err_set(ret_err, -ENOTSUP, "the move could cut this host off its ring");
+	if ((*b->port.address || b->stacked) && ring_forbids(s))
+		return err_set(ret_err, -ENOTSUP, "the move could cut this host off its ring%s",
+			       ring_forbids(s));
 	*ret_tool = "systemd-networkd";
 	r = networkd_plan(b, p, ret_err);
 	if (r != -ENOENT)
@@ -103,7 +135,7 @@ static void plan_new_bridge(struct setup *s, const struct nic *port)
 	*b = (struct bridge){ .name = s->wishes.bridge,
 			      .port = *port,
 			      .stacked = is_stacked(s, port) };
-	if (plan_with_tool(s, &tool, &err) < 0) {
+	if (plan_with_tool(s, &tool, &err) < 0 || check_files_are_live(s, &err) < 0) {
 		report_add(s->proposal, "bridge", fmt("left to you: %s [--bridge-on]", err.text));
 		report_left(s, fmt("guests need a bridge %s, but %s\n    %s", b->name, err.text,
 				   advise(b, err.text)));

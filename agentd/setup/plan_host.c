@@ -153,6 +153,8 @@ static void plan_guard(struct setup *s)
 		s->wishes.guard = chosen ?: fault ? "off" : "on";
 	soft = g_str_equal(s->wishes.guard, "soft");
 	if (g_str_equal(s->wishes.guard, "off")) {
+		if (chosen || s->options[OPTION_JOIN])
+			fault = NULL;
 		report_add(s->proposal, "guard",
 			   fmt("off%s%s%s", fault ? ": " : "", fault ?: "", option));
 		if (s->is_member)
@@ -204,7 +206,8 @@ static int check_unchanged(struct setup *s, struct err *ret_err)
 
 	if (name && s->is_member && !g_str_equal(name, s->cluster))
 		return err_set(ret_err, -EEXIST,
-			       "this host is a member of cluster %s: domus setup --leave",
+			       "this host is a member of cluster %s, which cannot be renamed; to "
+			       "begin anew: domus setup --leave",
 			       s->cluster);
 	if (s->options[OPTION_ADDRESS] && plan_addresses(s, &given, ret_err) < 0)
 		return ret_err->code;

@@ -98,6 +98,8 @@ static int give_up(struct setup *s, struct err *ret_err)
 		s->inviter ? ask(s, s->inviter, json_pack("{s:s}", "ask", "give-up"), ret_err)
 			   : json_null();
 
+	if (s->inviter)
+		puts("The token is used up: \"domus setup\" on a member prints a new one.");
 	return answer ? 0 : ret_err->code;
 }
 
@@ -125,7 +127,7 @@ static int propose_addresses(struct setup *s, struct conf_node *ret, struct err 
 			return err_set(
 				ret_err, -ENODEV,
 				"the ring also uses the network of %s, in which this host has no "
-				"address: give it one, or name its addresses with --address",
+				"address: give it one, or see --address in domus-setup(8)",
 				member->links[i]);
 	}
 	return 0;
@@ -149,7 +151,7 @@ static int plan_entering(struct setup *s, SSL *channel, struct err *ret_err)
 	if (!answer || conf_apply(&s->offered, &s->change, &text, ret_err) < 0)
 		return ret_err->code;
 	plan_new_ring(
-		s, &self, strstr(text, CONF_MARK) ? text : fmt(CONF_MARK "%s", text),
+		s, &self, strstr(text, CONF_MARK) ? text : fmt(CONF_MARK "\n%s", text),
 		(struct step){
 			.call = enter,
 			.text = "have this host added to every corosync.conf, and get the key" });
@@ -219,7 +221,15 @@ static int read_token(struct setup *s, struct err *ret_err)
 		fputs("Token: ", stderr);
 	if (!fgets(line, sizeof(line), stdin))
 		*line = '\0';
-	return token_parse(capture("([0-9a-f.:]+_\\w+)", line), &s->token, ret_err);
+	return token_parse(line, &s->token, ret_err);
+}
+
+static bool knows_inviter(const struct setup *s)
+{
+	for (size_t i = 0; i < s->conf.n_nodes; i++)
+		if (!g_strcmp0(s->conf.nodes[i].links[0], s->token.address))
+			return true;
+	return false;
 }
 
 int plan_join(struct setup *s, struct err *ret_err)
@@ -229,11 +239,14 @@ int plan_join(struct setup *s, struct err *ret_err)
 	if (read_token(s, ret_err) < 0)
 		return ret_err->code;
 	if (s->is_member)
-		return err_set(ret_err, -EEXIST,
-			       "%s is a member of cluster %s already: paste the line on the next "
-			       "host, or say first: domus setup --leave",
-			       s->node, s->cluster);
+		return err_set(ret_err, -EEXIST, "%s is a member of %s cluster already: %s",
+			       s->node, knows_inviter(s) ? "that" : "another",
+			       knows_inviter(s) ? "paste the line on the next host"
+						: "say first: domus setup --leave");
 	channel = channel_connect(&s->token, ret_err);
+	/* An earlier run has used the token up, and has come as far as the ring. */
+	if (!channel && knows_inviter(s) && matches("member|arbiter", s->wishes.role))
+		return plan_host(s, ret_err);
 	if (!channel || read_offer(s, channel, ret_err) < 0)
 		return ret_err->code;
 	if ((s->has_ring ? plan_within_ring(s, ret_err) : plan_entering(s, channel, ret_err)) < 0)

@@ -135,6 +135,13 @@ static void plan_cleaning(steps *list, bool ring_goes)
 	plan_unmount(list);
 }
 
+static void warn_of_two(struct setup *s)
+{
+	if (s->voters == SETUP_VOTERS && look_is_current(s->status))
+		report_left(s, "two hosts remain: the guard needs three, so only fence devices "
+			       "allow a failover\n    add a host or an arbiter");
+}
+
 int plan_leave(struct setup *s, struct err *ret_err)
 {
 	const struct conf_node *self = conf_find(&s->conf, s->node);
@@ -160,6 +167,10 @@ int plan_leave(struct setup *s, struct err *ret_err)
 				   "domus setup --forget %s",
 				   s->node));
 	}
+	if (!ring_goes)
+		report_left(s, "corosync runs on, since its ring is not setup's\n    take this "
+			       "host out of it with the tool that has made it");
+	warn_of_two(s);
 	plan_cleaning(list, ring_goes);
 	return 0;
 }
@@ -176,14 +187,18 @@ int plan_forget(struct setup *s, struct err *ret_err)
 	if (!node)
 		return err_set(ret_err, -ENOENT, CONF_PATH " has no node named %s", name);
 	if (ring_has(node->id))
-		return err_set(ret_err, -EBUSY, "%s is in the ring: say there: domus setup --leave",
-			       name);
+		return err_set(
+			ret_err, -EBUSY,
+			"%s is in the ring: say domus setup --leave there, or stop its corosync",
+			name);
 	if (ring_check_ours(&s->conf, ret_err) < 0)
 		return ret_err->code;
 	s->change = conf_removal(&s->conf, node);
 	steps_call(list, lock_ring, "see that no other host joins or leaves");
-	if (find_in(s->status, "nodes", "name", name))
+	if (find_in(s->status, "nodes", "name", name)) {
 		steps_run(list, "domus", "node", "remove", name, "--yes");
+		warn_of_two(s);
+	}
 	steps_call(list, remove_entry, fmt("take %s out of every corosync.conf", name));
 	return 0;
 }

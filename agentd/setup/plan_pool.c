@@ -190,10 +190,10 @@ static int plan_chosen(struct setup *s, const char *place, const char *present, 
 	place = capture("(.*?[^:])/*$", place);
 	if (*present &&
 	    !g_str_equal(present, g_str_has_prefix(place, "/dev/") ? GROUP : folder_of(place)))
-		return err_set(
-			ret_err, -EEXIST,
-			"the pool default is in %s already; for another pool: domus pool create",
-			present);
+		return err_set(ret_err, -EEXIST,
+			       "the pool default is in %s already: say domus pool delete default "
+			       "first, or add another with domus pool create",
+			       present);
 	return plan_place(s, place, *present, ret_err);
 }
 
@@ -212,9 +212,6 @@ int plan_pool(struct setup *s, struct err *ret_err)
 		return plan_chosen(s, place, default_path(pools), ret_err);
 	if (founds || (pools && !json_array_size(pools))) {
 		report_add(s->proposal, "pool", "none yet [--pool]");
-		report_left(s, "guests need a pool that all hosts reach\n    domus setup --pool "
-			       "SERVER:/EXPORT, /FOLDER or /dev/DISK; without shared storage: man "
-			       "domus-copies");
 	} else if (!s->is_member && *s->wishes.export && *s->wishes.mount) {
 		report_add(
 			s->proposal, "pool",

@@ -46,6 +46,17 @@ static void print_table(const char *title, json_t *table)
 	putchar('\n');
 }
 
+static void print_left(const struct setup *s, const char *title)
+{
+	json_t *text;
+	size_t i;
+
+	if (json_array_size(s->left))
+		printf("\n%s\n", title);
+	json_array_foreach(s->left, i, text)
+		print_safely(fmt("- %s\n", json_string_value(text)));
+}
+
 void report_plan(const struct setup *s)
 {
 	if (json_object_size(s->proposal)) {
@@ -55,6 +66,8 @@ void report_plan(const struct setup *s)
 	puts("Steps:");
 	for (int i = 0; i < PHASE_MAX; i++)
 		print_safely(steps_text(&s->phases[i].forth));
+	if (!s->options[OPTION_YES] && !s->options[OPTION_DRY_RUN])
+		print_left(s, "Left to do afterwards:");
 	putchar('\n');
 }
 
@@ -71,14 +84,21 @@ static bool passes(const struct setup *s, const json_t *finding)
 
 void report_check(struct setup *s)
 {
-	json_auto_t *check = look_ask_agent("check", NULL);
+	json_auto_t *check = look_ask_agent("check", NULL), *pools = look_ask_agent("pool", "list");
 	json_t *f;
 	size_t i;
 
 	if (s->voters < SETUP_VOTERS)
-		report_left(s, fmt("add %s: three survive the loss of any one\n    the third may "
+		report_left(s, fmt("add %s: three survive the loss of any one%s\n    the third may "
 				   "be a small machine (--arbiter); two alone need fence devices",
-				   s->voters == 1 ? "two more hosts" : "one more host"));
+				   s->voters == 1 ? "two more hosts" : "one more host",
+				   matches("on|soft", s->wishes.guard)
+					   ? ", and the third switches the guard on"
+					   : ""));
+	if (pools && !json_array_size(pools))
+		report_left(s, "guests need a pool that all hosts reach\n    domus setup --pool "
+			       "SERVER:/EXPORT, /FOLDER or /dev/DISK; without shared storage: man "
+			       "domus-copies");
 	if (!check)
 		report_left(s, "the agent did not answer: domus check");
 	json_array_foreach(json_object_get(check, "findings"), i, f)
@@ -90,11 +110,8 @@ void report_check(struct setup *s)
 void report_end(const struct setup *s, const char *token)
 {
 	const char *seconds = s->options[OPTION_INVITE];
-	json_t *text;
-	size_t i;
 
-	json_array_foreach(s->left, i, text)
-		print_safely(fmt("%s- %s\n", i ? "" : "\nLeft to do:\n", json_string_value(text)));
+	print_left(s, "Left to do:");
 	if (token)
 		printf("\nTo add a host, paste this line there. It works once, within %s:\n\n"
 		       "domus setup --join %s\n",

@@ -163,10 +163,9 @@ static bool all_have_answered(const struct group *g)
 }
 
 /* The question is repeated, since an agent may just be starting, and a ring may be forming. */
-static void ask_others(struct group *g, const struct conf_change *change)
+static void ask_others(struct group *g, const json_t *json)
 {
 	_cleanup_(buf_free) struct buf message = { 0 };
-	json_auto_t *json = conf_change_out(change);
 	g_autofree char *text = json_dumps(json, JSON_COMPACT);
 	gint64 deadline = system_deadline(ANSWER_S), again = 0;
 
@@ -190,8 +189,8 @@ static int judge_answers(const struct group *g, struct err *ret_err)
 
 		if (!g->answers[i])
 			return err_set(ret_err, -EIO,
-				       "%s has not changed its corosync.conf: its agent does not "
-				       "run, or is too old",
+				       "%s has not taken the change: its agent does not run, or is "
+				       "too old",
 				       name);
 		if (*g->answers[i])
 			return err_set(ret_err, -EIO, "%s: %s", name, g->answers[i]);
@@ -211,19 +210,26 @@ static int reload(struct err *ret_err)
 	return r;
 }
 
-int ring_change(const struct conf *c, const struct conf_change *change, struct err *ret_err)
+int ring_tell(const struct conf *c, unsigned except, const json_t *change, struct err *ret_err)
 {
 	struct group g = { .conf = c, .question = (uint64_t)g_random_int() << 32 | g_random_int() };
 	unsigned self = ring_self();
 
 	for (size_t i = 0; i < c->n_nodes; i++)
-		if (c->nodes[i].id == self || c->nodes[i].id == change->node.id)
+		if (c->nodes[i].id == self || c->nodes[i].id == except)
 			g.answers[i] = "";
 	if (join_group(&g, RING_DESK_GROUP, ret_err) < 0)
 		return ret_err->code;
 	ask_others(&g, change);
 	cpg_finalize(g.handle);
-	if (judge_answers(&g, ret_err) < 0)
+	return judge_answers(&g, ret_err);
+}
+
+int ring_change(const struct conf *c, const struct conf_change *change, struct err *ret_err)
+{
+	json_auto_t *json = conf_change_out(change);
+
+	if (ring_tell(c, change->node.id, json, ret_err) < 0)
 		return ret_err->code;
 	if (change->reloader)
 		return 0;

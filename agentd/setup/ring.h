@@ -22,6 +22,8 @@ int ring_check_ours(const struct conf *c, struct err *ret_err);
 int ring_lock(struct err *ret_err);
 /* -EAGAIN if a host other than @except is away: it would come back with an old list. */
 int ring_check_complete(const struct conf *c, unsigned except, struct err *ret_err);
+/* Hands @change to the other hosts, and awaits those of @c but @except. -EIO names one that failed. */
+int ring_tell(const struct conf *c, unsigned except, const json_t *change, struct err *ret_err);
 /*
  * Has each host of @c change its file, but for the changed node itself. Then reloads the ring, unless
  * @change names a reloader. After a failure some hosts may have the change: repeat it, or take it back.

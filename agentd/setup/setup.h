@@ -17,8 +17,8 @@
 #define SETUP_VOTERS       3 /* the fewest that outvote a lost one, and that the guard needs */
 #define SETUP_INVITATION_S 1800
 /* Neither fstab nor a command line needs quotes for these. */
-#define SETUP_PATH         "/[\\w./:@+-]{0,200}"
-#define SETUP_EXPORT       "[\\w\\[][\\w.:\\]-]{0,200}:" SETUP_PATH
+#define SETUP_PATH         "/[A-Za-z0-9_./:@+-]{0,200}"
+#define SETUP_EXPORT       "[A-Za-z0-9\\[][A-Za-z0-9_.:\\]-]{0,200}:" SETUP_PATH
 
 enum option {
 	OPTION_JOIN,
@@ -93,6 +93,9 @@ struct wishes wishes_in(const json_t *json);
 json_t *wishes_out(const struct wishes *w); /* the caller's */
 struct wishes wishes_read(void);
 int wishes_write(const struct wishes *w, struct err *ret_err);
+int wishes_take(json_t *some, struct err *ret_err); /* changes just these in this host's file */
+void wishes_share(struct setup *s); /* this run's choices, since any member may invite next */
+struct wishes wishes_offer(void);   /* for a newcomer */
 
 /* report.c */
 void report_add(json_t *table, const char *heading, const char *text);

@@ -16,8 +16,11 @@ const char *step_title(const struct step *step)
 		return fmt("(%s)", step->text);
 	if (step->path)
 		return fmt("%s %s", step->text ? "write" : "remove", step->path);
-	for (const char *const *word = step->argv + 1; *word; word++)
-		line = fmt("%s %s", line, *word);
+	for (const char *const *word = step->argv + 1; *word; word++) {
+		g_autofree char *quoted = g_shell_quote(*word);
+
+		line = fmt("%s %s", line, matches("[\\w./:=@+-]+", *word) ? *word : quoted);
+	}
 	return line;
 }
 

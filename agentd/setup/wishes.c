@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The choices that go from host to host. */
+#include "ring.h"
 #include "setup.h"
 
 static const char *checked(const json_t *json, const char *key, const char *pattern)
@@ -39,4 +40,62 @@ int wishes_write(const struct wishes *w, struct err *ret_err)
 	g_autofree char *text = json_dumps(json, JSON_INDENT(2));
 
 	return system_write(SETUP_WISHES_PATH, text, strlen(text), 0600, ret_err);
+}
+
+int wishes_take(json_t *some, struct err *ret_err)
+{
+	struct wishes w = wishes_read();
+	json_auto_t *all = wishes_out(&w);
+
+	json_object_update_existing(all, some);
+	w = wishes_in(all);
+	return wishes_write(&w, ret_err);
+}
+
+static void tell_members(struct setup *s, json_t *some)
+{
+	json_auto_t *nodes = look_ask_agent("node", "list"),
+		    *change = json_pack("{s:O}", "wishes", some);
+	struct conf members = { 0 };
+	struct err err;
+	json_t *node;
+	size_t i;
+
+	json_array_foreach(nodes, i, node)
+		if (i < CONF_NODES_MAX)
+			members.nodes[members.n_nodes++] =
+				(struct conf_node){ .name = text_at(node, "name"),
+						    .id = number_at(node, "id") };
+	if (wishes_take(some, &err) < 0 || ring_tell(&members, 0, change, &err) < 0)
+		report_left(
+			s,
+			fmt("%s\n    invite further hosts from here, so that they get this choice",
+			    err.text));
+}
+
+void wishes_share(struct setup *s)
+{
+	json_auto_t *some = json_object();
+
+	/* From three hosts on the ledger alone says whether the guard is on. */
+	if (s->options[OPTION_GUARD] || (!s->is_member && s->voters >= SETUP_VOTERS))
+		json_object_set_new(some, "guard",
+				    json_string(s->voters < SETUP_VOTERS ? s->wishes.guard : ""));
+	if (s->options[OPTION_POOL])
+		json_object_update_new(some, json_pack("{s:s, s:s}", "export", s->wishes.export,
+						       "mount", s->wishes.mount));
+	if (json_object_size(some))
+		tell_members(s, some);
+}
+
+struct wishes wishes_offer(void)
+{
+	json_auto_t *guard = look_ask_agent("guard", "status");
+	struct wishes w = wishes_read();
+
+	if (json_is_true(json_object_get(guard, "on")))
+		w.guard = json_is_true(json_object_get(guard, "softdog")) ? "soft" : "on";
+	else if (!*w.guard || json_array_size(json_object_get(guard, "nodes")) >= SETUP_VOTERS)
+		w.guard = "off";
+	return w;
 }

@@ -145,3 +145,42 @@ def test_guests_in_a_network_of_their_own(make_lab) -> None:
     n2.exec("ip", "link", "set", "other", "name", "second")
     set_up(n2, "--join", token)
     assert [node.exec("ls", "/sys/class/net/br0/brif").stdout for node in (n1, n2)] == ["second\n"] * 2
+
+
+def test_choices_that_come_later(make_lab) -> None:
+    """They hold whichever member invites, and a person's "guard off" stays."""
+    n1, n2, n3 = make_lab(3, empty=True, guard=True, links=2).nodes
+    token = chain([n1, n2], "--bridge-on", "none")
+    set_up(n1, "--guard", "on", "--pool", "/srv/domus/b\u00fcro 2/")
+    set_up(n3, "--join", f"\u201c{token[:40]}\r\n{token[40:]}\u201d.")
+    assert domus(n1, "guard", "status")["on"]
+    for node in (n1, n2, n3):
+        node.exec("sed", "-i", "/ring1_addr/d; s/$/\r/", "/etc/corosync/corosync.conf")
+    n1.exec("corosync-cfgtool", "-R")
+    assert "domus disarm" in str(set_up(n2, "--bridge-on", "uplink")["left"])
+    domus(n2, "disarm")
+    set_up(n2, "--bridge-on", "uplink")
+    expect_ring(n1, n2, n3)
+    assert "dev br0" in network(n2)[1]
+    domus(n1, "arm")
+    domus(n1, "guard", "off")
+    assert "two hosts remain" in str(set_up(n3, "--leave")["left"])
+    expect_ring(n1, n2)
+    token = set_up(n1)["token"]
+    with terminal(n3, "--join", token, "--yes") as run:
+        run.expect("+ systemctl enable")
+    set_up(n3, "--join", token)
+    expect_ring(n1, n2, n3)
+    assert not domus(n1, "guard", "status")["on"]
+
+
+def test_files_that_are_not_what_the_host_runs_with(make_lab) -> None:
+    (n1,) = make_lab(1, empty=True).nodes
+    n1.exec("sed", "-i", "s,.1/24,.11/24,", "/etc/network/interfaces")
+    plan = set_up(n1, "--dry-run")
+    assert "does not name" in str(plan["left"]) and "ifdown uplink" not in plan["steps"]
+    theirs = labtext.corosync_conf("theirs", 1, 1000, 0)
+    for data, text in ((theirs.encode("utf-8-sig"), "byte order mark"), (theirs.encode("utf-16"), "byte order mark"),
+                       (theirs.replace("knet", "pigeon").encode(), "corosync -t")):
+        (n1.folder / "etc/corosync.conf").write_bytes(data)
+        assert text in refused(n1)
