@@ -340,6 +340,10 @@ static void check_pools(const struct check_facts *f, findings *ret)
 		SEVERITY_ERROR, "guests with disks in it can neither run here nor move here",
 		"mount it here under the same path"
 	};
+	static const struct advice of_disks = {
+		SEVERITY_ERROR, "guests with disks in it can neither run here nor move here",
+		"see that this node reaches its disks or its server: domus pool check POOL"
+	};
 	char about[2 * MODEL_NAME_MAX];
 
 	for (size_t i = 0; i < f->n_pools; i++) {
@@ -349,7 +353,7 @@ static void check_pools(const struct check_facts *f, findings *ret)
 			continue;
 		snprintf(about, sizeof(about), "pool %s", f->pools[i].name);
 		if (f->pools[i].err.code)
-			finding_add(ret, &advice, about, "this node does not see it: %s", f->pools[i].err.text);
+			finding_add(ret, p && p->path[0] != '/' ? &of_disks : &advice, about, "this node does not see it: %s", f->pools[i].err.text);
 	}
 }
 
