@@ -267,3 +267,14 @@ COMMAND(UPDATE_STEP, update_step, "update-step", 8, "node incarnation epoch step
 COMMAND(UPDATE_END, update_end, "update-end", 8, "epoch ok")
 /* agents; epoch: the index of the host's step; size: its needs; text: its packages, or what failed */
 COMMAND(REPORT_UPDATE, report_update, "report-update", 8, "node epoch ok size text")
+
+/* ---- templates; size: the version ---- */
+
+/* people; guest: its definition; from: the guest that it is a copy of; text: a note */
+COMMAND(TEMPLATE_ADD, template_add, "template-add", 8, "name size guest from text")
+/* people; new instances get that version */
+COMMAND(TEMPLATE_USE, template_use, "template-use", 8, "name size")
+/* people; size 0: all versions. Their volumes stay */
+COMMAND(TEMPLATE_DELETE, template_delete, "template-delete", 8, "name size")
+/* people; as GUEST_DEFINE, of a new guest; from: the template */
+COMMAND(TEMPLATE_INSTANCE, template_instance, "template-instance", 8, "name guest sum from size")

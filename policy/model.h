@@ -12,6 +12,7 @@
 #include "policy/fact.h"
 #include "policy/model_alert.h"
 #include "policy/model_fence.h"
+#include "policy/model_template.h"
 #include "policy/model_update.h"
 
 #include <stdbool.h>
@@ -266,6 +267,7 @@ struct guest {
 	struct last_move last_move;
 	struct manner manner;
 	struct installation install;
+	struct template_origin origin;		/* since level 8 */
 	struct memory *saving, *saved, *loading;	/* owned; at most one is set: during OP_SAVE, up to the next grant, during OP_START */
 	VEC(struct memory) memories;	/* of its snapshots */
 	char save_failed[MODEL_TEXT_MAX];
@@ -455,6 +457,7 @@ struct volume {
 	} spare;
 	bool memory;			/* it holds saved memory, and goes with the last of its @holders; since level 6 */
 	uint32_t holders;
+	uint32_t templates;		/* versions of templates that name it; since level 8 */
 	uint64_t copied_with;		/* it is an unchanged copy of a disk that the memory of this index belongs to */
 	/* Of a replicated volume (policy/copies.h); since level 6 */
 	struct {
@@ -609,6 +612,7 @@ struct model {
 	struct rules *rules;		/* made of its text (model_take_rules); owned; NULL: none */
 	struct model_forced forced;
 	struct update update;		/* since level 8 */
+	VEC(struct guest_template) templates;	/* since level 8 */
 	VEC(struct recipient) recipients;	/* of alerts; since level 7 */
 	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
 	uint64_t index;			/* of the last entry applied */

@@ -216,6 +216,9 @@ static const struct field guest_rows[] = {
 	ENUM(6, guest, on_poweroff, AFTER_MAX, after_text, ALWAYS),
 	ENUM(7, guest, on_reboot, AFTER_MAX, after_text, ALWAYS),
 	ROW(39, U64, guest, operation, ALWAYS),
+	ROW(241, U64, guest, origin.index, .since = 8),
+	TEXT(242, guest, origin.name, .since = 8),
+	ROW(243, U32, guest, origin.version, .since = 8),
 	ROW(18, U64, guest, owner.epoch, ALWAYS),
 	ROW(17, ID, guest, owner.incarnation, ALWAYS),
 	ROW(16, U32, guest, owner.node, ALWAYS),
@@ -436,6 +439,7 @@ static const struct field volume_rows[] = {
 	ROW(102, BOOL, volume, sparse),
 	ENUM(5, volume, state, VOLUME_STATE_MAX, volume_state_text, ALWAYS),
 	ROW(152, OPTION, volume, task, .of = &task_record),
+	ROW(240, U32, volume, templates, .since = 8),
 	ROW(154, BOOL, volume, unmade, .since = 5),
 	ROW(6, BOOL, volume, was_failed, ALWAYS),
 };
@@ -509,6 +513,41 @@ static const struct field update_guest_rows[] = {
 	TEXT(1, update_guest, name, ALWAYS),
 };
 static const struct record_type update_guest_record = RECORD(update_guest, update_guest_rows);
+
+/* ---- templates ---- */
+
+static const struct field template_version_rows[] = {
+	TEXT(1, template_version, by, ALWAYS),
+	ROW(2, OPTION, template_version, definition, .of = &definition_record),
+	TEXT(3, template_version, guest, ALWAYS),
+	ROW(4, U64, template_version, index, ALWAYS),
+	TEXT(5, template_version, note, ALWAYS),
+	ROW(6, U32, template_version, number, ALWAYS),
+	ROW(7, I64, template_version, time_us, ALWAYS),
+};
+
+static bool versions_are_defined(const void *list, size_t n)
+{
+	const struct template_version *v = list;
+
+	for (size_t i = 0; i < n; i++)
+		if (!v[i].definition)
+			return false;
+	return true;
+}
+
+const struct record_type template_version_record = { sizeof(struct template_version),
+						     template_version_rows,
+						     ARRAY_SIZE(template_version_rows),
+						     versions_are_defined };
+
+static const struct field template_rows[] = {
+	ROW(1, U32, guest_template, current, ALWAYS),
+	ROW(2, U32, guest_template, last, ALWAYS),
+	TEXT(3, guest_template, name, ALWAYS),
+	LIST(4, guest_template, versions, MODEL_VERSIONS_MAX, template_version_record, ALWAYS),
+};
+static const struct record_type template_record = RECORD(guest_template, template_rows);
 
 /* ---- the model ---- */
 
@@ -605,6 +644,7 @@ static const struct field model_rows[] = {
 	MAP(157, pools, pool_record, put_pool),
 	LIST(251, model, recipients, MODEL_RECIPIENTS_MAX, recipient_record, .since = 7),
 	ROW(158, NUMBERS, model, ring, .max = MODEL_MEMBERS_MAX, ALWAYS),
+	LIST(212, model, templates, MODEL_TEMPLATES_MAX, template_record, .since = 8),
 	ROW(3, U64, model, term, ALWAYS),
 	ROW(4, I64, model, time_us, ALWAYS),
 	ROW(159, I64, model, uneven_us),

@@ -13,5 +13,6 @@ extern const struct record_type guest_record, node_record, pool_record, volume_r
 extern const struct record_type fact_record, fence_param_record;
 extern const struct record_type definition_record, offer_record;
 extern const struct record_type backups_record, memory_record, fencing_record;
+extern const struct record_type template_version_record;
 
 #endif

@@ -48,3 +48,5 @@ policy.units += saved_memory
 test_saved_memory.may := arena
 policy.units += ha_update
 test_ha_update.may := arena
+policy.units += apply_template
+test_apply_template.may := arena

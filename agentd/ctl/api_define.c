@@ -162,6 +162,8 @@ static void order_define(struct api *api, struct call *call, enum command_kind k
 	spec_complete(d.wanted);
 	c = api_command(api, call, kind);
 	c.sum = engine_model(api->engine)->level >= 5 ? sum_of(d.text) : 0;
+	STRCPY(c.from, call->params.from);
+	c.size = call->params.version;
 	c.guest = definition_of_spec(d.wanted, d.cpu);
 	order_checked(api, call, &c);
 }
@@ -169,6 +171,11 @@ static void order_define(struct api *api, struct call *call, enum command_kind k
 void api_guest_define(void *ctx, struct call *call)
 {
 	order_define(ctx, call, CMD_GUEST_DEFINE);
+}
+
+void api_template_instance(void *ctx, struct call *call)
+{
+	order_define(ctx, call, CMD_TEMPLATE_INSTANCE);
 }
 
 void api_resource_define(void *ctx, struct call *call)

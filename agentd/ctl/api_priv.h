@@ -113,6 +113,8 @@ int api_order_parse(const char *text, struct command_id *ret_id);
 #define METHOD(kind, handler, ...) void api_##handler(void *ctx, struct call *call);
 #include "proto/method_list.h"
 #undef METHOD
+/* The key "template", for an instance of one. */
+void api_origin_json(struct jsonw *j, const struct guest *g);
 /* The key "installation", for a guest that Domus installs or has installed. */
 void api_installation_json(struct jsonw *j, const struct guest *g);
 

@@ -367,6 +367,8 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 	model_json_snapshots(j, v);
 	jsonw_kv_bool(j, "sparse", v->sparse);
 	jsonw_kv_str(j, "state", volume_state_text(v->state));
+	if (v->templates)
+		jsonw_kv_u64(j, "templates", v->templates);
 	jsonw_object_end(j);
 	vec_free(&users);
 }

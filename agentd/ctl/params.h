@@ -38,7 +38,7 @@ struct params {
 	bool softdog;
 	char nodes[1024], reboot[16];
 	bool only_domus;
-	uint64_t level, device, retries, delay_s, patience_s;
+	uint64_t version, level, device, retries, delay_s, patience_s;
 	struct json_t *spec, *text, *data, *facts, *params;	/* borrowed from the request */
 };
 

@@ -131,6 +131,11 @@ METHOD(ALERT_REMOVE, alert_remove, "alert.remove", ROOT,
 METHOD(ALERT_TEST, alert_test, "alert.test", OPERATE,
        "this node sends a test; it is over when `tested` has reached the order's index",
        NEEDS(NAME, name))
+METHOD(PARAMS_DIFF, params_diff, "params.diff", ROOT,
+       "[key]: where the parameters of that node's fence device, or of the recipient `name`, "
+       "differ "
+       "from params",
+       MAY(NODE, node), MAY(NAME, name), NEEDS(OBJECT, params))
 
 METHOD(POOL_LIST, pool_list, "pool.list", READ,
        "[{name, backend, path, total, free, promised, sites:[[node]], missing_on:[node]}]: bytes "
@@ -249,6 +254,25 @@ METHOD(GUEST_SEND_KEY, guest_send_key, "guest.send-key", OPERATE,
        NEEDS(TEXT, keys))
 METHOD(GUEST_SCREENSHOT, guest_screenshot, "guest.screenshot", OPERATE,
        "{png}, in hex; only on the guest's node", NEEDS(NAME, name))
+
+METHOD(TEMPLATE_LIST, template_list, "template.list", READ,
+       "[{name, current, last, versions:[{version, time_us, by, note, guest, instances:[name], "
+       "volumes:[{pool, name, size, shared}], spec?}]}]; name: only that one, with spec",
+       MAY(NAME, name))
+METHOD(TEMPLATE_ADD, template_add, "template.add", OPERATE,
+       "the version last + 1, which becomes current; the volumes of spec are copies that no guest "
+       "has, and cannot change from now on; guest: what it is a copy of",
+       NEEDS(NAME, name), NEEDS_NUMBER(version, 1, UINT32_MAX), NEEDS(OBJECT_OR_TEXT, spec),
+       MAY(NAME, guest), MAY_AS(TEXT, "note", path))
+METHOD(TEMPLATE_USE, template_use, "template.use", OPERATE, "that version becomes current",
+       NEEDS(NAME, name), NEEDS_NUMBER(version, 1, UINT32_MAX))
+METHOD(TEMPLATE_DELETE, template_delete, "template.delete", OPERATE,
+       "that version, or all; their volumes stay", NEEDS(NAME, name),
+       MAY_NUMBER(version, 1, UINT32_MAX))
+METHOD(TEMPLATE_INSTANCE, template_instance, "template.instance", OPERATE,
+       "as guest.define, of a new guest; GUEST then has template:{name, version}",
+       NEEDS(OBJECT_OR_TEXT, spec), NEEDS_AS(NAME, "template", from),
+       NEEDS_NUMBER(version, 1, UINT32_MAX))
 
 METHOD(GUEST_SAVE, guest_save, "guest.save", OPERATE,
        "saves its memory and ends it; with snapshot it goes on. GUEST then has saved, memories or "

@@ -196,6 +196,8 @@ static int check_one(const struct model *m, const struct volume *v, const struct
 		rc = pool_check_ours(m, v->pool, ret_err);
 	if (rc == 0 && g)
 		rc = refuse(v, -EBUSY, SAY("guest ", g->name, " runs with it: stop all guests that share it first"), ret_err);
+	if (rc == 0 && v->templates && (v->shared ? k->op == OP_VOLUME_RENAME : !k->of_base))
+		rc = refuse(v, -EBUSY, "it belongs to a template, and must stay as it is", ret_err);
 	if (rc == 0 && copy)
 		rc = refuse(v, -EBUSY, SAY(copy->name, " is a thin copy of it: it must stay as it is"), ret_err);
 	return rc < 0 ? rc : k->check(m, v, c, ret_err);

@@ -62,6 +62,8 @@ static int check_volume(const struct model *m, const struct guest *def, size_t i
 			       v->pool, v->name);
 	if (volume->memory)
 		return err_set(ret_err, -EINVAL, "define %s: volume %s/%s holds saved memory", def->name, v->pool, v->name);
+	if (volume->templates && !volume->shared)
+		return err_set(ret_err, -EBUSY, "define %s: volume %s/%s belongs to a template: make an instance of that", def->name, v->pool, v->name);
 	if (volume->state != VOLUME_READY)
 		return err_set(ret_err, -ENOENT, "define %s: volume %s/%s is %s, not ready",
 			       def->name, v->pool, v->name, volume_state_text(volume->state));

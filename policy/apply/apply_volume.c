@@ -435,6 +435,8 @@ static int check_free(const struct model *m, const struct volume *v, struct err 
 
 	if (v->holders)
 		return err_set(ret_err, -EBUSY, "volume %s/%s holds saved memory: see SAVED MEMORY in domus-backup(7)", v->pool, v->name);
+	if (v->templates)
+		return err_set(ret_err, -EBUSY, "volume %s/%s belongs to a template: delete that first", v->pool, v->name);
 	if (user)
 		return err_set(ret_err, -EBUSY, "volume %s/%s belongs to guest %s: undefine that first", v->pool, v->name, user->name);
 	if (copy)
