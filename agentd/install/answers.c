@@ -4,6 +4,7 @@
 #include "answers.h"
 
 #include "base/mem.h"
+#include "identity.h"
 
 #include <string.h>
 
@@ -128,12 +129,23 @@ static void write_cloud_user(const struct login *l, const char *indent, struct b
 		buf_printf(out, "%s    - \"%s\"\n", indent, l->keys.v[i]);
 }
 
+/* cloud-init leaves a copy the machine-id of its original, and DHCP then gives both one address. */
+static void write_cloud_identity(struct buf *out)
+{
+	buf_str(out, "bootcmd:\n- - cloud-init-per\n  - once\n  - domus-identity\n  - sh\n  - -c\n "
+		     " - |\n");
+	for (const char *line = identity_installer, *end; (end = strchr(line, '\n'));
+	     line = end + 1)
+		buf_printf(out, "    %.*s\n", (int)(end - line), line);
+}
+
 /* The hostname stands in the guest's definition, so that a clone gets its own. */
 static void write_cloud_init(const struct login *l, const char *tree, struct buf *out)
 {
 	(void)tree;
 	buf_str(out, "#cloud-config\nmanage_etc_hosts: localhost\n");
 	write_cloud_user(l, "", out);
+	write_cloud_identity(out);
 }
 
 static void write_autoinstall(const struct login *l, const char *tree, struct buf *out)

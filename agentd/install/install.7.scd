@@ -67,7 +67,7 @@ _KEY_=_VALUE_
 
 Without answers you answer the installer yourself: by *domus guest vnc* for an ISO, by *domus guest console* for *--netboot*.
 
-With a key or a password Domus writes the answers: the whole disk, English, UTC, DHCP, an ssh server, root locked, and one user with sudo. Debian takes its packages from the mirror of *--netboot*, or else from deb.debian.org. For anything else, edit what *--dry-run* prints and give it with *--answers*. All files may be saved on Windows.
+With a key or a password Domus writes the answers: the whole disk, English, UTC, DHCP, an ssh server, root locked, and one user with sudo. Debian takes its packages from the mirror of *--netboot*, or else from deb.debian.org. For a cloud image the answers also install *domus-identity*, by which copies of the guest get a machine-id of their own: see *domus-template*(7). For anything else, edit what *--dry-run* prints and give it with *--answers*. All files may be saved on Windows.
 
 *--ssh-key* _FILE_
 	One or more public keys, as OpenSSH or PuTTY saves them.

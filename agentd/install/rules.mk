@@ -7,3 +7,9 @@ install.pkg := jansson libcrypto libcrypt
 install.adapters := %
 install.units := answers login iso
 MANUALS += agentd/install/install.7.scd
+
+$(B)/obj/agentd/install/identity.o: $(B)/made/agentd/install/identity.inc
+$(B)/obj/agentd/install/identity.o: private MADE_CFLAGS := -I$(B)/made/agentd/install
+$(B)/made/agentd/install/identity.inc: agentd/install/identity.sh
+	@mkdir -p $(@D)
+	$(Q)sed 's/[\\"]/\\&/g; s/.*/"&\\n"/' $< >$@
