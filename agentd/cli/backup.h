@@ -29,6 +29,13 @@ void backup_print_rules(struct cli *cli, const json_t *backup);
 /* Prints the schedule, the last backup and the last failure. @b: a guest's key "backups", or NULL. */
 void backup_show_state(struct cli *cli, const json_t *b);
 
+#define BACKUP_SCHEDULE_HINT \
+	"say off, or what to keep, such as: daily=7 weekly=4 monthly=6 at=02:30"
+/* Puts a word such as daily=7 or at=02:30 into @params. False: it is no such word. */
+bool backup_take_setting(const char *word, json_t *params);
+/* Appends the counts and the time of the schedule @b. */
+void backup_schedule_out(const json_t *b, struct buf *out);
+
 cli_fn backup_list, backup_show, backup_verify, backup_delete, backup_restore;
 
 #endif

@@ -10,7 +10,7 @@
 
 int change_misuse(struct cli *cli, const char *text)
 {
-	return cli_error(cli, EXIT_USAGE, "guest %s: %s", cli->verb->name, text);
+	return cli_error(cli, EXIT_USAGE, "%s %s: %s", cli->noun, cli->verb->name, text);
 }
 
 int change_begin(struct cli *cli, const char *guest, struct change *c)
@@ -41,7 +41,7 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 	return *cli_str(r->result, "change_failed") ? FOLLOW_FAILED : FOLLOW_DONE;
 }
 
-static json_t *lines_json(const struct buf *lines)
+json_t *machine_lines_json(const struct buf *lines)
 {
 	json_t *list = json_array();
 
@@ -86,8 +86,8 @@ static void tell(struct change *c, const struct reply *after)
 				  ? "the guest is saved, so the change waits for its next boot"
 				  : "the saved memory is deleted");
 	machine_warn(cli, g);
-	json_object_set_new(after->result, "changed", lines_json(&now));
-	json_object_set_new(after->result, "pending", lines_json(&later));
+	json_object_set_new(after->result, "changed", machine_lines_json(&now));
+	json_object_set_new(after->result, "pending", machine_lines_json(&later));
 	if (cli_json(cli, after))
 		return;
 	machine_lines(cli, cli_int(g, "layout") ? "at once" : "changed", &now);

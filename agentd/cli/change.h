@@ -21,7 +21,7 @@ int change_send(struct change *c);
 /* Deletes c->made after a failure. Returns @exit_code. */
 int change_end(struct change *c, int exit_code);
 
-/* "guest VERB: " and the text on stderr; returns EXIT_USAGE. */
+/* "NOUN VERB: " and the text on stderr; returns EXIT_USAGE. */
 int change_misuse(struct cli *cli, const char *text);
 
 /* Of a guest as guest.show gives it, on stderr: the nodes that lack something for it. */
@@ -34,6 +34,15 @@ void machine_pending(const json_t *guest, struct buf *out);
 void machine_diff(const json_t *a, const json_t *b, struct buf *out);
 /* Prints @lines behind @label. */
 void machine_lines(struct cli *cli, const char *label, const struct buf *lines);
+/* A new array of @lines. */
+json_t *machine_lines_json(const struct buf *lines);
+
+/* guest_clone.c: c->spec becomes that of a new guest, with the KEY=VALUE from the third argument on. */
+int clone_identity(struct change *c, const char *name);
+/* Gives c->spec copies of its volumes, as --thin and --snapshot say. */
+int clone_volumes(struct change *c);
+/* Refuses a name that a guest has. */
+int clone_check_new(struct cli *cli, const char *name);
 
 cli_fn guest_set, guest_edit, guest_disk, guest_nic, guest_media, guest_clone, guest_delete;
 

@@ -23,6 +23,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "disarm", "keep policy's hands off while people work", cli_disarm_verbs },
 	{ "node", "the hosts", cli_node_verbs },
 	{ "guest", "the virtual machines", cli_guest_verbs },
+	{ "template", "guests to make others of", cli_template_verbs },
 	{ "volume", "the guests' disks", cli_volume_verbs },
 	{ "snapshot", "what disks held at one moment", cli_snapshot_verbs },
 	{ "backup", "copies of guests in a folder", cli_backup_verbs },
@@ -33,6 +34,8 @@ const struct cli_noun cli_nouns[] = {
 	{ "alert", "who is told of trouble", cli_alert_verbs },
 	{ "ledger", "what the nodes have agreed on, as a log and a file", cli_ledger_verbs },
 	{ "check", "what is set up unwisely", cli_check_verbs },
+	{ "apply", "make the cluster as a folder says", cli_apply_verbs },
+	{ "diff", "what differs from a folder", cli_diff_verbs },
 	{ "policy", "the rules by which the cluster decides", cli_policy_verbs },
 	{ "plan", "what would happen", cli_plan_verbs },
 	{ "capacity", "which losses the cluster would survive", cli_capacity_verbs },
@@ -54,6 +57,8 @@ int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 	va_start(ap, fmt);
 	vsnprintf(text, sizeof(text), fmt, ap);
 	va_end(ap);
+	text_safe(&safe, cli->place);
+	buf_str(&safe, cli->place ? ": " : "");
 	text_safe(&safe, text);
 	fflush(cli->io->out);
 	fprintf(cli->io->err, "domus: %s\n", buf_cstr(&safe));
@@ -206,6 +211,17 @@ bool cli_read_line(struct cli *cli, char *ret, size_t size)
 	return true;
 }
 
+bool cli_agrees(struct cli *cli, const char *question)
+{
+	char answer[16];
+
+	if (!cli->io->in_tty || cli_flag(cli, OPT_YES))
+		return true;
+	fflush(cli->io->out);
+	fprintf(cli->io->err, "%s [y/N] ", question);
+	return cli_read_line(cli, answer, sizeof(answer)) && (answer[0] == 'y' || answer[0] == 'Y');
+}
+
 int cli_read_bytes(struct cli *cli, const char *path, size_t max, struct buf *out)
 {
 	bool from_in = strcmp(path, "-") == 0;
@@ -266,6 +282,17 @@ bool cli_bool(const json_t *object, const char *key)
 	return json_is_true(json_object_get(object, key));
 }
 
+json_t *cli_member(const json_t *list, const char *key, const char *value)
+{
+	json_t *member;
+	size_t i;
+
+	json_array_foreach(list, i, member)
+		if (!strcmp(cli_str(member, key), value))
+			return member;
+	return NULL;
+}
+
 static int usage_error(struct cli *cli, const char *what, const char *arg)
 {
 	return cli_error(cli, EXIT_USAGE, "%s \"%s\": see: domus help", what, arg);
@@ -314,8 +341,8 @@ static int check_texts(struct cli *cli, int argc, char **argv)
 	return 0;
 }
 
-/* Options apart, the rest into @cli->args. After "--" nothing is an option. */
-static int take_args(struct cli *cli, int argc, char **argv)
+/* After "--" nothing is an option. */
+int cli_take_args(struct cli *cli, int argc, char **argv)
 {
 	bool only_args = false;
 	int r = check_texts(cli, argc, argv);
@@ -475,7 +502,7 @@ int cli_main(int argc, char **argv, const struct cli_io *io)
 	}
 	if (argc > 1 && strcmp(argv[1], "setup") == 0)
 		return cli_setup_exec(&cli, argv + 1);
-	r = answer_foreign_verb(&cli, argc, argv) ?: take_args(&cli, argc, argv);
+	r = answer_foreign_verb(&cli, argc, argv) ?: cli_take_args(&cli, argc, argv);
 	args = cli.args;
 	if (r == 0)
 		r = run(&cli);

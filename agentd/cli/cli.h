@@ -92,6 +92,8 @@ enum cli_option {
 	OPT_DISCARD,
 	OPT_SNAPSHOT,
 	OPT_SHA256,
+	OPT_NOTE,
+	OPT_TEMPLATE,
 	OPT_MAX
 };
 typedef unsigned __int128 cli_option_set;
@@ -120,6 +122,7 @@ struct cli {
 	bool warned;			/* the last word about it: what is shown may be old */
 	bool leaves;			/* this node is to leave: it hears nothing any more, which is no news */
 	size_t n_made;			/* volumes in all lists of made.h */
+	const char *place;		/* NULL, or the file and line that errors are about */
 	const char *noun;
 	const struct cli_verb *verb;
 	char **args;			/* after noun, verb and options */
@@ -152,7 +155,7 @@ struct cli_noun {
 /* Becomes domus-setup; @argv begins with the noun. Returns an exit code only if that fails. */
 int cli_setup_exec(struct cli *cli, char **argv);
 
-extern const struct cli_verb cli_setup_verbs[];
+extern const struct cli_verb cli_setup_verbs[], cli_apply_verbs[], cli_diff_verbs[], cli_template_verbs[];
 extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[], cli_guard_verbs[], cli_alert_verbs[],
 	cli_fence_verbs[], cli_pool_verbs[], cli_volume_verbs[], cli_snapshot_verbs[], cli_image_verbs[],
 	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[], cli_backup_verbs[],
@@ -161,6 +164,9 @@ extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_v
 extern const struct cli_noun cli_nouns[];	/* ends with a NULL name */
 
 int cli_main(int argc, char **argv, const struct cli_io *io);
+
+/* Sorts @argv, from the second word on, into cli->options and cli->args; the caller frees the latter. 0, or the exit code. */
+int cli_take_args(struct cli *cli, int argc, char **argv);
 
 /* help.c */
 void cli_help(FILE *f);
@@ -206,6 +212,9 @@ void cli_watch_current(struct cli *cli, const struct reply *r);
 /* Reads a line; false at the end of the input. The line's end is cut off. */
 bool cli_read_line(struct cli *cli, char *ret, size_t size);
 
+/* Asks "@question [y/N] " on a terminal. True without one, and with --yes. */
+bool cli_agrees(struct cli *cli, const char *question);
+
 /* The text of a file of at most @max bytes, after saved_clean; "-": the standard input. 0, or the exit code after it was told what is wrong. */
 int cli_read_file(struct cli *cli, const char *path, size_t max, struct buf *out);
 /* The same without saved_clean. */
@@ -218,5 +227,7 @@ void cli_breathe(void);
 const char *cli_str(const json_t *object, const char *key);
 int64_t cli_int(const json_t *object, const char *key);
 bool cli_bool(const json_t *object, const char *key);
+/* The member of @list whose @key is @value, or NULL. */
+json_t *cli_member(const json_t *list, const char *key, const char *value);
 
 #endif

@@ -7,8 +7,7 @@
 
 #include <string.h>
 
-#define TIMEOUT_S     (7 * 24 * 3600)
-#define SCHEDULE_HINT "say off, or what to keep, such as: daily=7 weekly=4 monthly=6 at=02:30"
+#define TIMEOUT_S (7 * 24 * 3600)
 
 static json_t *params_of(const struct cli *cli)
 {
@@ -81,7 +80,7 @@ static int run_create(struct cli *cli)
 	return ret;
 }
 
-static bool take_setting(const char *word, json_t *params)
+bool backup_take_setting(const char *word, json_t *params)
 {
 	unsigned a, b;
 	char key[8], more;
@@ -95,7 +94,7 @@ static bool take_setting(const char *word, json_t *params)
 	return json_object_set_new(params, key, json_integer(a)) == 0;
 }
 
-static void say_schedule(const json_t *b, struct buf *out)
+void backup_schedule_out(const json_t *b, struct buf *out)
 {
 	int minute = (int)cli_int(b, "minute");
 
@@ -108,7 +107,7 @@ void backup_show_state(struct cli *cli, const json_t *b)
 {
 	_cleanup_(buf_free) struct buf schedule = { 0 };
 
-	say_schedule(b, &schedule);
+	backup_schedule_out(b, &schedule);
 	if (cli_int(b, "due_us"))
 		show_linef(cli, "schedule", "%s to %s", buf_cstr(&schedule), cli_str(b, "place"));
 	if (*cli_str(b, "last"))
@@ -127,14 +126,14 @@ static int change_schedule(struct cli *cli, const json_t *old)
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
 		json_object_set_new(params, keys[i], json_integer(cli_int(old, keys[i])));
 	for (int i = 1; i < cli->n_args; i++)
-		if (!take_setting(cli->args[i], params))
+		if (!backup_take_setting(cli->args[i], params))
 			return cli_error(cli, EXIT_USAGE,
-					 "backup schedule: cannot read %s: " SCHEDULE_HINT,
+					 "backup schedule: cannot read %s: " BACKUP_SCHEDULE_HINT,
 					 cli->args[i]);
 	if (!cli_int(params, "daily") && !cli_int(params, "weekly") && !cli_int(params, "monthly"))
-		return cli_error(cli, EXIT_USAGE, "backup schedule: " SCHEDULE_HINT);
+		return cli_error(cli, EXIT_USAGE, "backup schedule: " BACKUP_SCHEDULE_HINT);
 	buf_str(&done, "the schedule is ");
-	say_schedule(params, &done);
+	backup_schedule_out(params, &done);
 	buf_str(&done, "; a backup is due now");
 	return cli_order(cli, METHOD_BACKUP_SCHEDULE, json_incref(params), buf_cstr(&done));
 }

@@ -184,8 +184,7 @@ static void print_rules(const struct rules *r, struct buf *out)
 		rules_print(r, out);
 }
 
-/* The rules that @text would have "added" and "removed". */
-static json_t *diff_json(const struct model *m, const struct buf *text)
+json_t *plan_policy_diff(const struct model *m, const struct buf *text)
 {
 	_cleanup_(buf_free) struct buf old = { 0 }, new = { 0 };
 	struct problems problems = { 0 };
@@ -232,7 +231,7 @@ static void show_lines(struct cli *cli, const json_t *diff)
 
 static int show_diff(struct cli *cli, const struct model *m, const struct buf *text, const struct reply *stamp)
 {
-	json_t *diff = diff_json(m, text);
+	json_t *diff = plan_policy_diff(m, text);
 
 	if (cli_flag(cli, OPT_JSON))
 		cli_print_json(cli, stamp, diff);
@@ -272,7 +271,7 @@ static size_t count_rules(const json_t *list)
 
 static int apply(struct cli *cli, const struct model *m, const struct buf *text, const struct reply *stamp)
 {
-	json_t *diff = diff_json(m, text);
+	json_t *diff = plan_policy_diff(m, text);
 	struct reply r;
 	int rc = cli_call(cli, METHOD_POLICY_SET, set_params(cli, buf_cstr(text)), &r);
 

@@ -86,6 +86,13 @@ bool volume_is_of(const json_t *volume, const char *guest)
 	return false;
 }
 
+bool volume_is_seed(const char *name)
+{
+	const char *end = strrchr(name, '-');
+
+	return end && !strcmp(end, "-seed");
+}
+
 enum verdict volume_create_look(struct follow *f, const struct reply *r, struct buf *text)
 {
 	const json_t *volume = volume_find(r->result, f->ctx);
@@ -243,7 +250,7 @@ static void show_volumes(struct cli *cli, const json_t *list)
 		text_cell(&t, buf_cstr(&state));
 		text_cell(&t, buf_cstr(&access));
 		volume_guests_out(&guests, volume);
-		text_cell(&t, buf_cstr(&guests));
+		text_cell(&t, guests.len || !cli_int(volume, "templates") ? buf_cstr(&guests) : "(a template)");
 	}
 	if (i)
 		text_table_print(&t, cli->io->out);
@@ -338,7 +345,7 @@ const struct cli_verb cli_volume_verbs[] = {
 	{ 0 }
 };
 
-static int run_pool_create(struct cli *cli)
+int pool_place_in(struct cli *cli, const char **ret_backend, const char **ret_path)
 {
 	static const struct {
 		enum cli_option option;
@@ -346,7 +353,6 @@ static int run_pool_create(struct cli *cli)
 	} kinds[] = { { OPT_LVM, "lvm" }, { OPT_DRBD, "drbd" }, { OPT_NBD, "nbd" }, { OPT_ISCSI, "iscsi" } };
 	const char *path = cli->n_args == 2 ? cli->args[1] : NULL, *backend = NULL;
 	int places = path != NULL;
-	char done[160];
 
 	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
 		if (cli_flag(cli, kinds[i].option)) {
@@ -358,8 +364,19 @@ static int run_pool_create(struct cli *cli)
 		return cli_error(cli, EXIT_USAGE, "pool create: one place is wanted: a folder's path, or --lvm, --drbd, --nbd or --iscsi with theirs");
 	if (cli_flag(cli, OPT_RESERVATIONS) && !cli_flag(cli, OPT_LVM))
 		return cli_error(cli, EXIT_USAGE, "pool create: --reservations goes with --lvm");
-	if (cli_flag(cli, OPT_RESERVATIONS))
-		backend = "lvm-reserved";
+	*ret_backend = cli_flag(cli, OPT_RESERVATIONS) ? "lvm-reserved" : backend;
+	*ret_path = path;
+	return 0;
+}
+
+static int run_pool_create(struct cli *cli)
+{
+	const char *path = NULL, *backend = NULL;
+	int ret = pool_place_in(cli, &backend, &path);
+	char done[160];
+
+	if (ret)
+		return ret;
 	snprintf(done, sizeof(done), "pool %s is there", cli->args[0]);
 	return cli_order(cli, METHOD_POOL_CREATE,
 			 json_pack("{s:s, s:s, s:s*}", "name", cli->args[0], "path", path, "backend", backend),
@@ -379,18 +396,6 @@ static int run_pool_list(struct cli *cli)
 	return list(cli, METHOD_POOL_LIST, show_pools);
 }
 
-/* @all: of them; the one of that name, or NULL. */
-static const json_t *find_pool(const json_t *all, const char *name)
-{
-	json_t *pool;
-	size_t i;
-
-	json_array_foreach(all, i, pool)
-		if (strcmp(cli_str(pool, "name"), name) == 0)
-			return pool;
-	return NULL;
-}
-
 static int run_pool_show(struct cli *cli)
 {
 	const json_t *pool;
@@ -398,7 +403,7 @@ static int run_pool_show(struct cli *cli)
 	struct reply r;
 	int ret = cli_call(cli, METHOD_POOL_LIST, NULL, &r);
 
-	pool = ret ? NULL : find_pool(r.result, cli->args[0]);
+	pool = ret ? NULL : cli_member(r.result, "name", cli->args[0]);
 	if (ret == 0 && !pool)
 		ret = cli_error(cli, 3, "pool show: there is no pool %s: see 'domus pool list'", cli->args[0]);
 	if (ret == 0 && cli_flag(cli, OPT_JSON)) {

@@ -70,12 +70,28 @@ int definition_make_state(struct cli *cli, const struct guest_spec *spec, made_v
 		       ?: make_volume(cli, &whole->tpm_state, made);
 }
 
-int definition_send(struct cli *cli, const char *text, size_t len, struct reply *ret)
+int definition_order(struct cli *cli, enum method method, json_t *given, struct reply *ret)
 {
 	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
-	json_auto_t *params = json_pack("{s:s%}", "spec", text, len);
+	json_auto_t *params = given;
+	const json_t *text = json_object_get(params, "spec");
 	made_volumes made = { 0 };
 	int code = 0;
+
+	*ret = (struct reply){ 0 };
+	/* The agent says what is wrong with a text that cannot be read. */
+	if (spec_parse(json_string_value(text), json_string_length(text), &spec, NULL) == 0)
+		code = definition_make_state(cli, spec, &made);
+	if (code == 0)
+		code = cli_call(cli, method, json_incref(params), ret);
+	if (code == 0)
+		machine_warn(cli, ret->result);
+	return made_end(cli, &made, code);
+}
+
+int definition_send(struct cli *cli, const char *text, size_t len, struct reply *ret)
+{
+	json_t *params = json_pack("{s:s%}", "spec", text, len);
 
 	*ret = (struct reply){ 0 };
 	if (!params)
@@ -84,11 +100,5 @@ int definition_send(struct cli *cli, const char *text, size_t len, struct reply 
 				 cli->verb->name, cli->args[0], saved_bad_line(text));
 	if (!strcmp(cli->verb->name, "define")) /* the --force of other verbs is about the start */
 		cli_forced(cli, params);
-	if (spec_parse(text, len, &spec, NULL) == 0) /* else the agent says what is wrong */
-		code = definition_make_state(cli, spec, &made);
-	if (code == 0)
-		code = cli_call(cli, METHOD_GUEST_DEFINE, json_incref(params), ret);
-	if (code == 0)
-		machine_warn(cli, ret->result);
-	return made_end(cli, &made, code);
+	return definition_order(cli, METHOD_GUEST_DEFINE, params, ret);
 }

@@ -12,6 +12,8 @@
  * no result. reply_clear @ret in any case.
  */
 int definition_send(struct cli *cli, const char *text, size_t len, struct reply *ret);
+/* The same by another method. @params are taken over, and hold the text as "spec". */
+int definition_order(struct cli *cli, enum method method, json_t *params, struct reply *ret);
 
 #define DEFINITION_STATE_BYTES (4 << 20) /* one extent of a volume group */
 /* Makes those of the two volumes that @spec needs and that are not there. */

@@ -132,6 +132,16 @@ Options may stand anywhere after the noun.
 	What became of an order whose outcome was not known in time (exit code 6). The id stands in the
 	message that said so.
 
+# A SITE IN A FOLDER
+
+*domus-site*(5) describes the folder: definitions, rules, volumes and settings, which can live in git.
+
+*apply* _FOLDER_ [*--dry-run*] [*--yes*]
+	Shows what it would change, and makes the cluster so. On a terminal it asks first. The second time it changes nothing.
+
+*diff* _FOLDER_
+	Shows what differs, and changes nothing. The exit status is 1 if anything differs.
+
 # WHAT WOULD HAPPEN
 
 *plan* plays the future on a copy: the same policy decides, and each step takes as long as is known of it (a guest's last migration tells of its next one).
@@ -425,6 +435,25 @@ These verbs say what has changed at once and what waits for the next start (*cha
 *guest delete* _GUEST_... [*--disks*] [*--force*]
 	As *undefine*. *--disks* also deletes the volumes that only this guest writes, with their snapshots, and its cloud-init seed. On a terminal it asks first.
 
+# TEMPLATES
+
+*domus-template*(7) explains these. _TEMPLATE_ alone means its current version.
+
+*template create* _TEMPLATE_ _GUEST_ [*--note* _TEXT_] [*--snapshot* _NAME_]
+	Copies a stopped guest into a new template, or into the next version of one.
+
+*template instance* _TEMPLATE_[@_VERSION_] _NEW_ [_KEY_=_VALUE_...] [*--thin*]
+	Defines a guest with copies of the disks, and an identity of its own.
+
+*template list*, *template show* _TEMPLATE_[@_VERSION_], *template diff* _TEMPLATE_ [_FROM_ [_TO_]]
+	All templates; the versions of one, with notes and instances; what differs between two versions.
+
+*template rollback* _TEMPLATE_ [_VERSION_], *template delete* _TEMPLATE_[@_VERSION_]
+	Makes an earlier version the current one; deletes all versions, or one, with the disks.
+
+*template script*
+	Prints a script for the guest, by which its copies renew machine-id, host name and ssh keys.
+
 # CONSOLE, SCREEN AND USE
 
 *console*, *vnc*, *screenshot* and *send-key* work on each node, for root and the members of the group *domus* (an agent that was started before
@@ -702,4 +731,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-install*(7), *domus-backup*(7), *domus-alerts*(7), *domus-fencing*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7), *domus-update*(7); *domus-api*(7): the API that stands behind these commands
+*domus-guest*(5), *domus-site*(5), *domus-install*(7), *domus-template*(7), *domus-backup*(7), *domus-alerts*(7), *domus-fencing*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7), *domus-update*(7); *domus-api*(7): the API that stands behind these commands

@@ -48,7 +48,7 @@ static int copy_list(struct change *c, const char *key, bool thin)
 }
 
 /* The TPM is copied too: it may hold the key of the disk. */
-static int copy_volumes(struct change *c)
+int clone_volumes(struct change *c)
 {
 	int ret =
 		copy_list(c, "disks", cli_flag(c->cli, OPT_THIN)) ?: copy_list(c, "cdroms", false);
@@ -58,7 +58,7 @@ static int copy_volumes(struct change *c)
 	return ret ?: copy_volume(c, json_object_get(c->spec, "tpm_state"), false);
 }
 
-static int give_identity(struct change *c, const char *name)
+int clone_identity(struct change *c, const char *name)
 {
 	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
 	struct err err;
@@ -79,15 +79,15 @@ static int give_identity(struct change *c, const char *name)
 	return definition_parse(c->spec, &spec, &err) < 0 ? change_misuse(c->cli, err.text) : 0;
 }
 
-static int check_new(struct cli *cli, const char *name)
+int clone_check_new(struct cli *cli, const char *name)
 {
 	struct reply r;
 	bool there = client_call(&cli->client, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name),
 				 &r) == REPLY_OK;
 
 	reply_clear(&r);
-	return there ? cli_error(cli, EXIT_REFUSED, "guest clone: there is a guest %s already",
-				 name)
+	return there ? cli_error(cli, EXIT_REFUSED, "%s %s: there is a guest %s already", cli->noun,
+				 cli->verb->name, name)
 		     : 0;
 }
 
@@ -127,11 +127,11 @@ int guest_clone(struct cli *cli)
 {
 	const char *name = cli->args[1];
 	struct change c;
-	int ret = change_begin(cli, cli->args[0], &c) ?: give_identity(&c, name);
+	int ret = change_begin(cli, cli->args[0], &c) ?: clone_identity(&c, name);
 
 	if (ret == 0)
-		ret = check_new(cli, name) ?: copy_volumes(&c);
+		ret = clone_check_new(cli, name) ?: clone_volumes(&c);
 	if (ret == 0)
-		ret = check_new(cli, name) ?: define(&c, name);
+		ret = clone_check_new(cli, name) ?: define(&c, name);
 	return change_end(&c, ret);
 }

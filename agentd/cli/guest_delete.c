@@ -8,12 +8,11 @@
 /* What the guest alone writes, and a cloud-init seed that no clone reads any more. */
 static bool is_own(const json_t *guest, const json_t *used, const json_t *volume)
 {
-	const char *end = strrchr(cli_str(used, "name"), '-');
-
 	if (!cli_bool(used, "readonly"))
 		return !cli_bool(volume, "shared");
-	return cli_bool(json_object_get(guest, "spec"), "cloud_init") && end &&
-	       !strcmp(end, "-seed") && json_array_size(json_object_get(volume, "guests")) == 1;
+	return cli_bool(json_object_get(guest, "spec"), "cloud_init") &&
+	       volume_is_seed(cli_str(used, "name")) && !cli_int(volume, "templates") &&
+	       json_array_size(json_object_get(volume, "guests")) == 1;
 }
 
 static int check_free(struct cli *cli, const json_t *all, const struct volume_name *v)
@@ -70,13 +69,10 @@ static int list_own(struct cli *cli, const json_t *guest, made_volumes *own, str
 
 static int ask(struct cli *cli, const struct buf *names)
 {
-	char answer[16];
+	_cleanup_(buf_free) struct buf question = { 0 };
 
-	if (!names->len || !cli->io->in_tty || cli_flag(cli, OPT_YES))
-		return 0;
-	fprintf(cli->io->err, "Delete %s and all data on %s? [y/N] ", cli->args[0],
-		buf_cstr(names));
-	if (cli_read_line(cli, answer, sizeof(answer)) && (answer[0] == 'y' || answer[0] == 'Y'))
+	buf_printf(&question, "Delete %s and all data on %s?", cli->args[0], buf_cstr(names));
+	if (!names->len || cli_agrees(cli, question.data))
 		return 0;
 	return cli_error(cli, EXIT_REFUSED, "guest delete: %s stays", cli->args[0]);
 }

@@ -78,7 +78,7 @@ static void show_last_move(struct cli *cli, const json_t *last, int64_t now_us)
 static void show(struct cli *cli, const struct reply *r)
 {
 	_cleanup_(buf_free) struct buf state = { 0 };
-	const json_t *g = r->result;
+	const json_t *g = r->result, *origin = json_object_get(g, "template");
 	const char *node = cli_str(g, "node");
 
 	show_guest_state(&state, g);
@@ -93,6 +93,8 @@ static void show(struct cli *cli, const struct reply *r)
 	show_linef(cli, "vcpus", "%" PRId64, cli_int(g, "vcpus"));
 	facts_show(cli, json_object_get(g, "facts"));
 	show_line(cli, "uuid", cli_str(g, "uuid"));
+	if (origin)
+		show_linef(cli, "template", "%s@%" PRId64, cli_str(origin, "name"), cli_int(origin, "version"));
 	machine_show(cli, g);
 	show_volumes(cli, json_object_get(g, "volumes"));
 	backup_show_state(cli, json_object_get(g, "backups"));

@@ -79,6 +79,8 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_DISCARD] = { "--discard", NULL, "tell the disk that it is not needed any more" },
 	[OPT_SNAPSHOT] = { "--snapshot", "NAME", "as it was at this snapshot" },
 	[OPT_SHA256] = { "--sha256", "SUM", "refuse the file if it has another checksum" },
+	[OPT_NOTE] = { "--note", "TEXT", "what is new in this version" },
+	[OPT_TEMPLATE] = { "--template", "TEMPLATE", "in a site's file: the guest is an instance of it" },
 	[OPT_POWER_ON] = { "--power-on", NULL, "switch the node on again once it is proven off" },
 	[OPT_DRY_RUN] = { "--dry-run", NULL, "only say what would be done" },
 };

@@ -25,5 +25,7 @@ enum policy_use {
 
 /* A policy's text from a file, with what it says about time zones; its problems, with @m's nodes and guests, are told on stderr. Returns the exit code. */
 int plan_read_policy(struct cli *cli, const char *path, const struct model *m, enum policy_use use, struct buf *ret_text);
+/* A new object: the rules that @text would have "added" and "removed". */
+json_t *plan_policy_diff(const struct model *m, const struct buf *text);
 
 #endif

@@ -16,3 +16,4 @@ cli.units += events
 test_events.may := arena
 cli.units += several phrasebook
 cli.may += foreign
+MANUALS += agentd/cli/site.5.scd agentd/cli/template.7.scd

@@ -72,9 +72,9 @@ Other changes wait for the next boot. A guest cannot be saved if it writes a sha
 
 *snapshot create --with-memory* pauses the guest while its disks are kept and its memory is written. Raw volumes are copied in that time, so prefer qcow2. After *snapshot revert* of the whole guest, its next start goes on from that moment. This memory is deleted with the snapshot.
 
-# TEMPLATES
+# CLONES THAT NEED NO BOOT
 
-A clone of a saved guest starts from that memory, if the template ran without a network card. The clone's cards are plugged in once it runs, so no two guests ever use one MAC address:
+A clone of a saved guest starts from that memory, if the original ran without a network card. The clone's cards are plugged in once it runs, so no two guests ever use one MAC address:
 
 ```
 domus guest nic remove base net0
@@ -84,7 +84,7 @@ domus guest clone base web2 --thin
 domus guest start web2
 ```
 
-All clones begin with the same host name, keys and state of random numbers. Let the template renew them when a card appears.
+All clones begin with the same host name, keys and state of random numbers. Let the original renew them when a card appears. The instances of *domus-template*(7) boot, and renew them by themselves.
 
 # FILES
 

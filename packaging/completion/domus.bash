@@ -18,6 +18,8 @@ _domus_argument() {
 	case $1 in
 	*GUEST*) _domus_names guest ;;&
 	NODE | NODES | OLD | *'|NODE') _domus_names node ;;&
+	TEMPLATE*) _domus_names template ;;&
+	FOLDER) compgen -d -- "$2" ;;&
 	POOL) _domus_names pool ;;&
 	add'|'*) echo "${1//|/ }" ;;&
 	insert) echo insert eject ;;&

@@ -33,20 +33,23 @@ def test_debians_installer_takes_our_answers(cluster, tmp_path):
         cluster.ask("guest", "stop", "real", "--now")
 
 
-def test_cloud_image_and_its_clone(cluster, build, tmp_path):
+def test_cloud_image_and_its_instance(cluster, build, tmp_path):
     def ask(name, command):
         return ssh(cluster.lab, key, cluster.guest(name)["spec"]["nics"][0]["mac"], command).splitlines()
 
-    key, identity = make_key(tmp_path), "hostname; cut -d' ' -f2 /etc/ssh/ssh_host_ed25519_key.pub"
+    key, identity = make_key(tmp_path), "hostname; cat /etc/machine-id; cut -d' ' -f2 /etc/ssh/ssh_host_ed25519_key.pub"
     (tmp_path / "password").write_bytes(b"top secret\r\n")
     cluster.ask("guest", "install", "web1", "--image", str(cloud_image.get(build)), "--ssh-key", f"{key}.pub",
                 "--password-file", f"{tmp_path}/password", "--hostname", "shop", "--disk-size", "3G", timeout=BOOT_S)
-    name, host_key = ask("web1", identity)
+    name, machine_id, host_key = ask("web1", identity)
     assert name == "shop"
     assert ask("web1", "echo $SHELL; echo top secret | sudo -S blockdev --getsize64 /dev/vda; sync") == ["/bin/bash", str(3 << 30)]
 
     cluster.ask("guest", "stop", "web1", "--now")
-    cluster.ask("guest", "clone", "web1", "web2", timeout=BOOT_S)
+    cluster.ask("template", "create", "web", "web1", timeout=BOOT_S)
+    cluster.ask("template", "instance", "web", "web2", "--thin", timeout=BOOT_S)
     cluster.ask("guest", "start", "web2")
-    name, other_key = ask("web2", identity)
+    name, other_id, other_key = ask("web2", identity)
     assert name == "web2" and other_key != host_key
+    assert machine_id != other_id == cluster.guest("web2")["uuid"].replace("-", "")
+    assert ask("web2", "systemctl is-active domus-identity; systemctl list-units --failed --no-legend") == ["active"]

@@ -35,6 +35,9 @@ READS: dict[str, tuple[str, set[int]]] = {
     "guest show": ("web1", set()),
     "guest export": ("web1 --format libvirt", set()),
     "backup list": ("", set()),
+    "template list": ("", set()),
+    "template script": ("", set()),
+    "diff": ("/srv/domus", {1}),
     "volume list": ("", set()),
     "volume show": ("web1", set()),
     "snapshot list": ("web1", set()),
@@ -86,6 +89,8 @@ CHANGES = {
     "guard on", "guard off",    # see guardkit.py
     "fence add", "fence remove", "fence tune", "fence outlets",    # see test_levels.py
     "alert set", "alert remove",    # see test_alerts.py
+    "apply",    # see test_site.py
+    *(f"template {verb}" for verb in "create instance show diff rollback delete".split()),    # see test_template.py
     "guest save",    # see test_saved.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.
@@ -147,11 +152,11 @@ def test_every_verb_is_here(plain: Lab) -> None:
 def test_before_the_cluster(plain: Lab) -> None:
     """A node that is in no cluster says so, whatever it is asked, and what to do."""
     for verb, (arguments, _) in READS.items():
-        if verb in ("image describe", "import pacemaker"):        # these ask no agent
+        if verb in ("image describe", "import pacemaker", "template script"):        # these ask no agent
             continue
         done = plain.nodes[0].exec("domus", *f"{verb} {arguments}".split(), check=False)
         said = done.stdout + done.stderr
-        assert re.search("no cluster|no such|no (pool|volume|recipient)|none of this name|is there|not seen here yet", said), f"{verb}: {said}"
+        assert re.search("no cluster|no such|no (pool|volume|recipient|template)|none of this name|is there|not seen here yet", said), f"{verb}: {said}"
 
 
 def test_one_node(plain: Lab) -> None:

@@ -166,6 +166,10 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 	if (!strcmp(buf_cstr(&line),
 		    "guest clone")) /* needs a name that no guest has: see test_machine.py */
 		return;
+	if (noun->verbs == cli_template_verbs && verb->min) /* needs disks: see test_template.py */
+		return;
+	if (!strcmp(verb->args, "FOLDER")) /* needs a cluster: see test_site.py */
+		return;
 	if (verb->options & OPT(IN) && verb->min) /* needs a backup: see test_backup.py */
 		return;
 	add_arguments(verb, &line);

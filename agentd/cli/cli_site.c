@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus apply and domus diff. */
+#include "site.h"
+
+#include "change.h"
+#include "text.h"
+
+#include "policy/text.h"
+
+static const struct {
+	char mark;
+	const char *word;
+} actions[] = {
+	[SITE_ADD] = { '+', "add" },           [SITE_CHANGE] = { '~', "change" },
+	[SITE_REMOVE] = { '-', "remove" },     [SITE_DIFFERS] = { '*', "differs" },
+	[SITE_OBSTACLE] = { '!', "obstacle" }, [SITE_OTHER] = { '?', "other" },
+};
+
+struct tally {
+	size_t changes, done, differences, obstacles;
+};
+
+static struct tally count(const site_changes *changes)
+{
+	const struct site_change *c;
+	struct tally t = { 0 };
+
+	vec_each(c, changes) {
+		t.changes += c->command.n != 0;
+		t.done += c->done;
+		t.differences += c->action == SITE_DIFFERS;
+		t.obstacles += c->action == SITE_OBSTACLE;
+	}
+	return t;
+}
+
+static void print_safe(FILE *to, const char *before, const char *text)
+{
+	_cleanup_(buf_free) struct buf safe = { 0 };
+
+	text_safe(&safe, text);
+	fprintf(to, "%s%s", before, buf_cstr(&safe));
+}
+
+static void print_change(FILE *to, const struct site_change *c)
+{
+	json_auto_t *lines = machine_lines_json(&c->details);
+	json_t *line;
+	size_t i;
+
+	fprintf(to, "%c %s", actions[c->action].mark, c->kind);
+	print_safe(to, *c->name ? " " : "", c->name);
+	json_array_foreach(lines, i, line)
+		print_safe(to, json_array_size(lines) == 1 && *c->name ? ": " : "\n    ",
+			   json_string_value(line));
+	fputc('\n', to);
+}
+
+static void print_json(struct cli *cli, const struct reply *stamp, const site_changes *changes)
+{
+	json_auto_t *result = json_pack("{s:[]}", "changes");
+	const struct site_change *c;
+
+	vec_each(c, changes)
+		json_array_append_new(json_object_get(result, "changes"),
+				      json_pack("{s:s, s:s, s:s, s:o, s:b}", "action",
+						actions[c->action].word, "kind", c->kind, "name",
+						c->name, "details", machine_lines_json(&c->details),
+						"done", (int)c->done));
+	cli_print_json(cli, stamp, result);
+}
+
+static const char *plural(size_t n)
+{
+	return n == 1 ? "" : "s";
+}
+
+static void say(struct cli *cli, const char *text)
+{
+	if (!cli_flag(cli, OPT_JSON))
+		fputs(text, cli->io->out);
+}
+
+static int apply(struct cli *cli, site_changes *changes)
+{
+	struct tally t = count(changes);
+	char text[128];
+	int ret;
+
+	if (t.obstacles)
+		return cli_error(cli, EXIT_REFUSED,
+				 "apply: nothing is changed: mend what is marked with ! first");
+	if (!t.changes) {
+		say(cli, t.differences
+				 ? "nothing to change; what is marked with * stays different\n"
+				 : "nothing to change\n");
+		return 0;
+	}
+	if (cli_flag(cli, OPT_DRY_RUN))
+		return 0;
+	if (!cli_flag(cli, OPT_JSON) &&
+	    !cli_agrees(cli, SAY("Make ", NUM(t.changes), " change", plural(t.changes), "?")))
+		return cli_error(cli, EXIT_REFUSED, "apply: nothing is changed");
+	say(cli, "\n");
+	ret = site_run(cli, changes);
+	snprintf(text, sizeof(text), "made %zu of %zu change%s", count(changes).done, t.changes,
+		 plural(t.changes));
+	if (ret)
+		return cli_error(cli, ret, "apply: %s; the same command goes on from there", text);
+	say(cli, text);
+	say(cli, "\n");
+	return 0;
+}
+
+static int diff(struct cli *cli, site_changes *changes)
+{
+	struct tally t = count(changes);
+
+	if (t.changes || t.differences || t.obstacles)
+		return 1;
+	say(cli, "no difference\n");
+	return 0;
+}
+
+static int with_changes(struct cli *cli, int (*then)(struct cli *cli, site_changes *changes))
+{
+	_cleanup_(site_changes_clear) site_changes changes = { 0 };
+	_cleanup_(site_clear) struct site site = { 0 };
+	struct reply stamp;
+	int ret = site_read(cli, &site) ?: site_plan(cli, &site, &changes, &stamp);
+
+	if (ret)
+		return ret;
+	for (size_t i = 0; !cli_flag(cli, OPT_JSON) && i < changes.n; i++)
+		print_change(cli->io->out, &changes.v[i]);
+	ret = then(cli, &changes);
+	if (cli_flag(cli, OPT_JSON))
+		print_json(cli, &stamp, &changes);
+	return ret;
+}
+
+static int run_apply(struct cli *cli)
+{
+	return with_changes(cli, apply);
+}
+
+static int run_diff(struct cli *cli)
+{
+	return with_changes(cli, diff);
+}
+
+const struct cli_verb cli_apply_verbs[] = {
+	{ "", "FOLDER", 1, 1, OPT(YES) | OPT(DRY_RUN),
+	  "make the cluster as the folder says (man 5 domus-site)", run_apply, 0 },
+	{ 0 }
+};
+
+const struct cli_verb cli_diff_verbs[] = {
+	{ "", "FOLDER", 1, 1, 0, "what differs from the folder; exit 1 if anything does", run_diff,
+	  0 },
+	{ 0 }
+};

@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus template: the verbs that give orders. */
+#include "template.h"
+
+#include "change.h"
+#include "show.h"
+
+#include "install/identity.h"
+#include "policy/text.h"
+
+#define NAME_MAX_LEN 40 /* leaves room for ".v123" and the endings of its volumes' names */
+
+/* Refuses what the ledger would refuse after the copies, which take long. */
+static int next_version(struct cli *cli, const char *name, int64_t *ret_number)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	const char *note = cli->options[OPT_NOTE] ?: "";
+	const json_t *whole;
+	int ret;
+
+	if (!spec_name_ok(name) || strlen(name) > NAME_MAX_LEN)
+		return cli_error(
+			cli, EXIT_USAGE,
+			"template create: a name is up to %d letters, digits, '.', '-' and "
+			"'_'; Domus numbers the versions",
+			NAME_MAX_LEN);
+	if (strlen(note) >= MODEL_TEXT_MAX || strpbrk(note, "\t\r\n"))
+		return cli_error(cli, EXIT_USAGE,
+				 "template create: a note is one line of up to %d bytes",
+				 MODEL_TEXT_MAX - 1);
+	ret = cli_call(cli, METHOD_TEMPLATE_LIST, json_pack("{s:s}", "name", name), &r);
+	whole = json_array_get(r.result, 0);
+	if (json_array_size(json_object_get(whole, "versions")) >= MODEL_VERSIONS_MAX)
+		return cli_error(cli, EXIT_REFUSED,
+				 "template %s has %d versions already: delete one", name,
+				 MODEL_VERSIONS_MAX);
+	*ret_number = cli_int(whole, "last") + 1;
+	return ret;
+}
+
+static int check_stopped(struct change *c)
+{
+	const json_t *g = c->before.result;
+
+	if (*cli_str(g, "node") || strcmp(cli_str(g, "desired"), "stopped"))
+		return cli_error(c->cli, EXIT_REFUSED,
+				 "template create: %s is to run: first say: domus guest stop %s",
+				 c->name, c->name);
+	if (json_object_get(g, "saved") && !cli_flag(c->cli, OPT_SNAPSHOT))
+		cli_error(c->cli, 0, "%s is saved, so instances will boot as after a power cut",
+			  c->name);
+	return 0;
+}
+
+static int add(struct change *c, const char *name, int64_t number)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	struct cli *cli = c->cli;
+	int ret = cli_call(cli, METHOD_TEMPLATE_ADD,
+			   json_pack("{s:s, s:I, s:O, s:s, s:s*}", "name", name, "version",
+				     (json_int_t)number, "spec", c->spec, "guest", c->name, "note",
+				     cli->options[OPT_NOTE]),
+			   &r);
+
+	if (ret)
+		return ret;
+	json_object_set_new(r.result, "name", json_string(name));
+	json_object_set_new(r.result, "version", json_integer(number));
+	if (!cli_json(cli, &r))
+		fprintf(cli->io->out,
+			"%s@%d is a copy of %s; make a guest of it with: domus template instance "
+			"%s "
+			"NEW\n",
+			name, (int)number, c->name, name);
+	return 0;
+}
+
+static int run_create(struct cli *cli)
+{
+	const char *name = cli->args[0];
+	int64_t number = 0;
+	struct change c;
+	int ret = next_version(cli, name, &number);
+
+	if (ret)
+		return ret;
+	ret = change_begin(cli, cli->args[1], &c) ?: check_stopped(&c);
+	if (ret == 0)
+		ret = clone_identity(&c, SAY(name, ".v", NUM(number))) ?: clone_volumes(&c);
+	return change_end(&c, ret ?: add(&c, name, number));
+}
+
+static int define_instance(struct change *c, const struct chosen_template *t)
+{
+	_cleanup_(mem_freep) char *text = json_dumps(c->spec, JSON_COMPACT);
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	const char *name = cli_str(c->spec, "name");
+	int ret = definition_order(c->cli, METHOD_TEMPLATE_INSTANCE,
+				   json_pack("{s:s, s:s, s:O}", "spec", text, "template",
+					     cli_str(t->whole, "name"), "version",
+					     json_object_get(t->version, "version")),
+				   &r);
+
+	if (ret == 0 && !cli_json(c->cli, &r))
+		fprintf(c->cli->io->out,
+			"%s is an instance of %s; start it with: domus guest start %s\n", name,
+			t->title, name);
+	return ret;
+}
+
+/* With cloud_init QEMU shows the guest its name, which domus-identity reads too. */
+static int run_instance(struct cli *cli)
+{
+	_cleanup_(template_clear) struct chosen_template t = { 0 };
+	const char *name = cli->args[1];
+	struct change c = { .cli = cli };
+	int ret = template_choose(cli, cli->args[0], &t) ?: clone_check_new(cli, name);
+
+	if (ret)
+		return ret;
+	c.before.result = t.version;
+	c.name = cli_str(json_object_get(t.version, "spec"), "name");
+	c.spec = json_deep_copy(json_object_get(t.version, "spec"));
+	json_object_set_new(c.spec, "cloud_init", json_true());
+	ret = clone_identity(&c, name) ?: clone_volumes(&c);
+	return change_end(&c, ret ?: define_instance(&c, &t));
+}
+
+static int run_rollback(struct cli *cli)
+{
+	_cleanup_(template_clear) struct chosen_template t = { 0 };
+	int ret = template_choose(cli, cli->args[0], &t);
+
+	if (ret == 0 && cli->n_args > 1)
+		ret = template_turn(cli, &t, cli->args[1]);
+	else if (ret == 0 && !t.named)
+		ret = template_turn_back(cli, &t);
+	if (ret)
+		return ret;
+	return cli_order(cli, METHOD_TEMPLATE_USE,
+			 json_pack("{s:s, s:O}", "name", cli_str(t.whole, "name"), "version",
+				   json_object_get(t.version, "version")),
+			 SAY("new instances get ", t.title, "; guests stay as they are"));
+}
+
+static int ask(struct cli *cli, const struct chosen_template *t)
+{
+	const char *what = t->named ? t->title : cli_str(t->whole, "name");
+
+	if (cli_agrees(cli, SAY("Delete ", t->named ? "" : "each version of ", what,
+				" with its disks?")))
+		return 0;
+	return cli_error(cli, EXIT_REFUSED, "template delete: %s stays", cli->args[0]);
+}
+
+/* Its own copies go, and a cloud-init seed that nothing reads any more. */
+static int delete_volume(struct cli *cli, const json_t *used)
+{
+	json_auto_t *volume = NULL;
+	struct volume_name v;
+	int ret;
+
+	STRCPY(v.pool, cli_str(used, "pool"));
+	STRCPY(v.name, cli_str(used, "name"));
+	ret = volume_fetch(cli, &v, &volume);
+	if (ret || !volume || *cli_str(volume, "guest") || cli_int(volume, "templates"))
+		return ret;
+	if (cli_bool(volume, "shared") &&
+	    !(cli_bool(volume, "read_only") && volume_is_seed(v.name)))
+		return 0;
+	return volume_delete(cli, &v);
+}
+
+static int delete_volumes(struct cli *cli, const struct chosen_template *t)
+{
+	json_t *version, *used;
+	size_t i, k;
+	int ret = 0;
+
+	json_array_foreach(json_object_get(t->whole, "versions"), i, version)
+		json_array_foreach(json_object_get(version, "volumes"), k, used)
+			if (!t->named || version == t->version)
+				ret = delete_volume(cli, used) ?: ret;
+	if (ret)
+		cli_error(cli, 0,
+			  "%s is deleted, but not all of its volumes: see: domus volume list",
+			  cli->args[0]);
+	return ret;
+}
+
+static int run_delete(struct cli *cli)
+{
+	_cleanup_(template_clear) struct chosen_template t = { 0 };
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	int ret = template_choose(cli, cli->args[0], &t) ?: ask(cli, &t);
+
+	if (ret == 0)
+		ret = cli_call(cli, METHOD_TEMPLATE_DELETE,
+			       json_pack("{s:s, s:O*}", "name", cli_str(t.whole, "name"), "version",
+					 t.named ? json_object_get(t.version, "version") : NULL),
+			       &r)
+			      ?: delete_volumes(cli, &t);
+	if (ret == 0 && !cli_json(cli, &r))
+		fprintf(cli->io->out, "%s is deleted, with its disks\n",
+			t.named ? t.title : cli_str(t.whole, "name"));
+	return ret;
+}
+
+static int run_script(struct cli *cli)
+{
+	json_auto_t *result = json_pack("{s:s}", "script", identity_installer);
+
+	if (cli_flag(cli, OPT_JSON))
+		cli_print_json(cli, &(struct reply){ .age_ms = -1 }, result);
+	else
+		fputs(identity_installer, cli->io->out);
+	return 0;
+}
+
+const struct cli_verb cli_template_verbs[] = {
+	{ "list", "", 0, 0, OPT(CURRENT), "all templates", template_list, 0 },
+	{ "show", "TEMPLATE[@VERSION]", 1, 1, OPT(CURRENT), "its versions, notes and instances",
+	  template_show, 0 },
+	{ "create", "TEMPLATE GUEST", 2, 2, OPT(NOTE) | OPT(SNAPSHOT),
+	  "copy a stopped guest into a template, or into its next version", run_create, 0 },
+	{ "instance", "TEMPLATE[@VERSION] NEW [KEY=VALUE...]", 2, -1, OPT(THIN),
+	  "a new guest of it, with an identity of its own", run_instance, 0 },
+	{ "diff", "TEMPLATE [FROM [TO]]", 1, 3, OPT(CURRENT), "what differs between two versions",
+	  template_diff, 0 },
+	{ "rollback", "TEMPLATE [VERSION]", 1, 2, 0,
+	  "new instances get the version before, or that one", run_rollback, 0 },
+	{ "delete", "TEMPLATE[@VERSION]", 1, 1, OPT(YES),
+	  "delete all versions, or one, with the disks", run_delete, 0 },
+	{ "script", "", 0, 0, 0, "run its output in a guest, so that copies renew their identity",
+	  run_script, 0 },
+	{ 0 }
+};

@@ -1,0 +1,96 @@
+domus-site(5)
+
+# NAME
+
+domus-site - a cluster's whole wish in a folder, for domus apply and domus diff
+
+# DESCRIPTION
+
+*domus apply* _FOLDER_ compares the cluster with the folder, shows the changes, and makes them. *domus diff* _FOLDER_ only shows them. The folder lies on the node that runs the command, and can hold:
+
+_NAME_.json
+	A guest's definition, as in *domus-guest*(5). *domus guest export* prints one. A key that the file leaves out returns to its default; the uuid and the places of devices stay.
+
+*rules*
+	All rules, as in *domus-rules*(5). They replace those in force. Without this file the rules stay.
+
+*site*
+	Statements about everything else.
+
+Other files and subfolders are not read. _/usr/share/doc/domus/examples_ has two whole sites.
+
+```
+pool default /srv/domus
+volume db1 20G --image images/debian.qcow2
+volume db1-data 100G --format qcow2
+
+guest db1 running
+guest web1 running memory=2G --template web --thin
+fact web1 tier=web
+backup db1 daily=7 weekly=4 --to /mnt/backup
+
+fence n1 fence_ipmilan ip=10.0.9.1 username=admin \\
+    password=@/root/ipmi.n1
+alert night mail to=ops@example.org
+```
+
+# STATEMENTS
+
+A statement has one line, and a backslash at the end continues it. Words are as on the command line: quotes keep spaces, and # begins a comment. A relative file name counts from the folder. The order does not matter, except that a volume stands above its copies.
+
+*pool* _NAME_ _PATH_
+	Also with the options of *domus pool create*, such as *--lvm* _GROUP_.
+
+*volume* [_POOL_/]_NAME_ [_SIZE_] [_SOURCE_]
+	A missing volume is made, and a smaller one grows. Without a source it is empty, and takes *--format*, *--sparse* and *--shared*. The sources are *--image* _FILE_|_URL_ [*--sha256* _SUM_], *--from* _VOLUME_ [*--thin*], and *--adopt*. A source counts only while the volume is missing: a new image replaces no disk.
+
+*guest* _NAME_ [*running*|*stopped*|*absent*] [_KEY_=_VALUE_...] [*--template* _TEMPLATE_[@_VERSION_] [*--thin*]]
+	Whether the guest runs; without that word it stays as it is, and a new guest stays stopped. *absent* stops and undefines it, and keeps its volumes.
+
+	The keys are those of *domus-guest*(5). They go over the guest's file, or without a file over its present definition. With *--template* a missing guest becomes an instance: see *domus-template*(7).
+
+*fact* _GUEST_ _NAME_=_VALUE_..., *node* _NODE_ _NAME_=_VALUE_...
+	Facts for rules. _NAME_= takes one away.
+
+*backup* _GUEST_ _KEY_=_VALUE_... *--to* _PLACE_, *backup* _GUEST_ *off*
+	As *domus backup schedule*.
+
+*fence* _NODE_ _AGENT_|*none* [_KEY_=_VALUE_|_KEY_=@_FILE_]... [*--power-on*] [*--force*]
+	As *domus fence set*. Further devices and *fence tune* have no statement.
+
+*alert* _NAME_ *mail*|*webhook*|_PROGRAM_|*absent* [_KEY_=_VALUE_|_KEY_=@_FILE_]...
+	As *domus alert set*.
+
+*guard* *on*|*off* [*--softdog*]
+	See *domus-guard*(7).
+
+Keep passwords out of git by _KEY_=@_FILE_. No value of a fence device or an alert is ever shown, and only root can compare them.
+
+# WHAT APPLY DOES
+
+Apply touches only what the folder names, and deletes no data. So a line that you take out changes nothing: write *absent*, *off*, *none* or _NAME_= instead. Each line of the output begins with a mark:
+
+```
++  is added
+~  is changed
+-  is removed
+*  differs, and apply leaves it so
+!  is in the way: apply changes nothing at all
+?  is only told, such as a guest that the folder does not name
+```
+
+Apply restarts no guest. A running guest takes a new definition as with *domus guest edit*; what waits for its next start keeps the mark \* until *domus guest reboot*.
+
+Guests start and stop in the sequence that the rules *order* ask for. Apply returns when they run. It waits up to 30 minutes while a guest is not yet ready.
+
+Apply reads the whole folder before its first change, but is no transaction. It stops at the first change that fails, and the same command goes on from there. On a terminal it asks first, unless *--yes* or *--json* is given. *--dry-run* stops before the question.
+
+# EXIT STATUS
+
+*diff*: 0 if nothing differs, and 1 for any mark but ?. *apply*: 0 when its changes are made, 4 for the mark !, or else the status of the change that failed. For both, 2 means an error in a file, and 5 that this node has no majority.
+
+With *--json* the result is {changes: [{action, kind, name, details, done}]}. The action is add, change, remove, differs, obstacle or other, in the order of the marks.
+
+# SEE ALSO
+
+*domus*(8), *domus-guest*(5), *domus-rules*(5), *domus-template*(7)

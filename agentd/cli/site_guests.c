@@ -1,0 +1,353 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A site's guests: their definitions, and whether they run. */
+#include "site_plan.h"
+
+#include "change.h"
+#include "settings.h"
+#include "template.h"
+
+#include "hypervisor/spec_live.h"
+#include "hypervisor/spec_place.h"
+#include "policy/lookup.h"
+#include "policy/rule.h"
+
+#include <stdlib.h>
+
+static const char *name_of(const struct statement *s)
+{
+	return s->cli.args[0];
+}
+
+/* "running", "stopped", "absent", or "" if the statement leaves that open. */
+static const char *state_of(const struct statement *s)
+{
+	return s->cli.n_args > 1 && !strchr(s->cli.args[1], '=') ? s->cli.args[1] : "";
+}
+
+static bool wants(const struct statement *s, const char *state)
+{
+	return !strcmp(state_of(s), state);
+}
+
+static int first_setting(const struct statement *s)
+{
+	return *state_of(s) ? 2 : 1;
+}
+
+static json_t *guest_of(const struct site_plan *p, const struct statement *s)
+{
+	return json_object_get(p->guests, name_of(s));
+}
+
+static int check(struct statement *s)
+{
+	struct cli *cli = &s->cli;
+
+	if (!spec_name_ok(name_of(s)))
+		return cli_error(cli, EXIT_USAGE,
+				 "a guest's name is up to 63 letters, digits, '.', '-' and '_'");
+	if (*state_of(s) && !wants(s, "running") && !wants(s, "stopped") && !wants(s, "absent"))
+		return cli_error(cli, EXIT_USAGE, "%s: write running, stopped, absent or KEY=VALUE",
+				 state_of(s));
+	if (s->file && wants(s, "absent"))
+		return cli_error(cli, EXIT_USAGE,
+				 "%s is to be absent, but %s defines it: delete one", name_of(s),
+				 s->file);
+	if (s->file && cli_flag(cli, OPT_TEMPLATE))
+		return cli_error(cli, EXIT_USAGE,
+				 "%s gets its definition from the template, and from %s too: "
+				 "delete that file, and give KEY=VALUE here",
+				 name_of(s), s->file);
+	if (cli_flag(cli, OPT_THIN) && !cli_flag(cli, OPT_TEMPLATE))
+		return cli_error(cli, EXIT_USAGE, "--thin goes with --template");
+	return 0;
+}
+
+int site_plan_fetch(struct site_plan *p, struct statement *s)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	int ret = check(s);
+
+	if (ret || !model_guest(p->model, name_of(s)))
+		return ret;
+	ret = cli_call(p->cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name_of(s)), &r);
+	if (ret == 0)
+		json_object_set(p->guests, name_of(s), r.result);
+	return ret;
+}
+
+/* ---- whether they run ---- */
+
+int site_plan_stop(struct site_plan *p, struct statement *s)
+{
+	const json_t *g = guest_of(p, s);
+	struct site_change *c;
+
+	if (!g || (!wants(s, "stopped") && !wants(s, "absent")) ||
+	    (!strcmp(cli_str(g, "desired"), "stopped") && !*cli_str(g, "node")))
+		return 0;
+	c = site_add(p, SITE_CHANGE, "guest", name_of(s), "%s -> stopped", cli_str(g, "state"));
+	site_say(c, "guest", "stop", name_of(s), NULL);
+	c->joins = true;
+	return 0;
+}
+
+int site_plan_undefine(struct site_plan *p, struct statement *s)
+{
+	struct guest *g = model_guest(p->model, name_of(s));
+
+	if (!g || !wants(s, "absent"))
+		return 0;
+	site_say(site_add(p, SITE_REMOVE, "guest", name_of(s), "its volumes are kept"), "guest",
+		 "undefine", name_of(s), NULL);
+	lookup_remove_guest(p->model, g);
+	map_remove(p->model->guests, name_of(s));
+	return 0;
+}
+
+int site_plan_start(struct site_plan *p, struct statement *s)
+{
+	const json_t *g = guest_of(p, s);
+	const char *state = g ? cli_str(g, "state") : "stopped";
+	bool waits = !strcmp(state, "stopped") || !strcmp(state, "recovering") ||
+		     !strcmp(state, "lost") || !strcmp(state, "io-error");
+	struct site_change *c;
+
+	if (!wants(s, "running"))
+		return 0;
+	if (!strcmp(cli_str(g, "desired"), "running") && strcmp(state, "held")) {
+		if (waits)
+			site_add(p, SITE_DIFFERS, "guest", name_of(s),
+				 "it is to run, but is %s: see: domus why %s", state, name_of(s));
+		return 0;
+	}
+	c = site_add(p, SITE_CHANGE, "guest", name_of(s), "%s -> running", state);
+	site_say(c, "guest", strcmp(state, "paused") ? "start" : "resume", "--no-wait", name_of(s),
+		 NULL);
+	c->starts = true;
+	return 0;
+}
+
+static bool waits_for(const struct model *m, const char *guest, const char *other)
+{
+	const struct guest *g = model_guest(m, guest), *o = model_guest(m, other);
+
+	for (size_t i = 0; g && o && g != o && m->rules && i < m->rules->v.n; i++) {
+		const struct rule *r = &m->rules->v.v[i];
+
+		if (r->kind == RULE_ORDER && set_holds(r->after, g) && set_holds(r->guests, o))
+			return true;
+	}
+	return false;
+}
+
+/* The first change from @first on that no other one has to precede; in a circle, @first. */
+static size_t find_free(const struct site_plan *p, size_t first, bool stops)
+{
+	const struct site_change *v = p->changes->v;
+
+	for (size_t i = first; i < p->changes->n; i++) {
+		bool free = true;
+
+		for (size_t k = first; free && k < p->changes->n; k++)
+			free = !waits_for(p->model, v[stops ? k : i].name, v[stops ? i : k].name);
+		if (free)
+			return i;
+	}
+	return first;
+}
+
+/* A guest that is not yet wanted holds up no other, so the orders themselves need this sequence. */
+void site_plan_sort(struct site_plan *p, size_t first, bool stops)
+{
+	for (struct site_change *v = p->changes->v; first < p->changes->n; first++) {
+		size_t i = find_free(p, first, stops);
+		struct site_change next = v[i];
+
+		memmove(&v[first + 1], &v[first], (i - first) * sizeof(*v));
+		v[first] = next;
+	}
+}
+
+/* ---- definitions ---- */
+
+/* Puts the statement's KEY=VALUE into @json, and reads the whole. */
+static int settle(struct statement *s, json_t *json, struct guest_spec **ret_spec)
+{
+	struct err err;
+
+	for (int i = first_setting(s); i < s->cli.n_args; i++)
+		if (settings_apply(json, s->cli.args[i], &err) < 0)
+			return cli_error(&s->cli, EXIT_USAGE, "%s", err.text);
+	if (strcmp(cli_str(json, "name"), name_of(s)))
+		return cli_error(&s->cli, EXIT_USAGE, "name= has no place here");
+	if (definition_parse(json, ret_spec, &err) < 0)
+		return cli_error(&s->cli, EXIT_USAGE, "%s", err.text);
+	return 0;
+}
+
+/* The command line makes the volumes for UEFI variables and a TPM's state by itself. */
+static void need_volumes(struct site_plan *p, const struct guest_spec *spec)
+{
+	const struct spec_disk *d;
+
+	for (size_t i = 0; (d = spec_volume(spec, i)); i++) {
+		struct volume_name v;
+
+		STRCPY(v.pool, d->pool);
+		STRCPY(v.name, d->volume);
+		if (d != &spec->uefi_vars && d != &spec->tpm_state && !volume_find(p->volumes, &v))
+			site_add(
+				p, SITE_OBSTACLE, "guest", spec->name,
+				"there is no volume %s/%s: add to the file site: volume %s/%s SIZE",
+				v.pool, v.name, v.pool, v.name);
+	}
+}
+
+/* The rules may name it. */
+static void foresee(struct site_plan *p, const struct guest_spec *spec)
+{
+	struct guest *g = mem_new(struct guest);
+
+	STRCPY(g->name, spec->name);
+	g->memory_mib = spec_memory_max(spec);
+	g->vcpus = spec->vcpus;
+	g->guest_agent = spec->guest_agent;
+	map_put(p->model->guests, g->name, g);
+	lookup_add_guest(p->model, g);
+}
+
+static int define(struct site_plan *p, struct statement *s)
+{
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	int ret = settle(s, s->definition, &spec);
+	struct site_change *c;
+
+	if (ret)
+		return ret;
+	need_volumes(p, spec);
+	c = site_add(p, SITE_ADD, "guest", spec->name, "from %s", s->file);
+	site_say(c, "guest", "define", "-", NULL);
+	c->input = json_dumps(s->definition, JSON_COMPACT);
+	foresee(p, spec);
+	return 0;
+}
+
+static int instantiate(struct site_plan *p, struct statement *s)
+{
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	_cleanup_(template_clear) struct chosen_template t = { 0 };
+	json_auto_t *json = NULL;
+	struct site_change *c;
+	int ret;
+
+	p->cli->place = s->place;
+	ret = template_choose(p->cli, s->cli.options[OPT_TEMPLATE], &t);
+	p->cli->place = NULL;
+	if (ret)
+		return ret;
+	json = json_deep_copy(json_object_get(t.version, "spec"));
+	json_object_set_new(json, "name", json_string(name_of(s)));
+	ret = settle(s, json, &spec);
+	if (ret)
+		return ret;
+	c = site_add(p, SITE_ADD, "guest", spec->name, "an instance of %s", t.title);
+	site_say(c, "template", "instance", t.title, spec->name, NULL);
+	site_pass(c, s, first_setting(s), OPT(THIN));
+	foresee(p, spec);
+	return 0;
+}
+
+static void compare_origin(struct site_plan *p, const struct statement *s, const json_t *g)
+{
+	const char *wanted = s->cli.options[OPT_TEMPLATE];
+	const json_t *origin = json_object_get(g, "template");
+	char has[96];
+
+	snprintf(has, sizeof(has), "%s@%d", cli_str(origin, "name"),
+		 (int)cli_int(origin, "version"));
+	if (wanted && strcmp(wanted, has) && strcmp(wanted, cli_str(origin, "name")))
+		site_add(p, SITE_DIFFERS, "guest", name_of(s),
+			 "it is %s%s, not of %s; for a new one, without its data, stop it and say: "
+			 "domus guest delete %s --disks",
+			 origin ? "an instance of " : "of no template", origin ? has : "", wanted,
+			 name_of(s));
+}
+
+static void name_pending(struct site_plan *p, const struct statement *s, const json_t *g)
+{
+	_cleanup_(buf_free) struct buf lines = { 0 };
+
+	machine_pending(g, &lines);
+	if (lines.len)
+		buf_str(&site_add(p, SITE_DIFFERS, "guest", name_of(s),
+				  "these wait for: domus guest reboot %s", name_of(s))
+				 ->details,
+			lines.data);
+}
+
+/* The agent completes a definition in the same way: see api_guest_change. */
+static void diff(const json_t *g, struct guest_spec *wanted, struct buf *out)
+{
+	_cleanup_(spec_freep) struct guest_spec *runs = NULL, *next = NULL;
+
+	definition_parse(json_object_get(g, "spec"), &runs, NULL);
+	if (definition_parse(definition_next(g), &next, NULL) < 0) {
+		buf_str(out, "its definition cannot be read\n");
+		return;
+	}
+	if (id_is_none(&wanted->uuid))
+		wanted->uuid = next->uuid;
+	spec_inherit(wanted, runs, next);
+	spec_diff(next, wanted, out);
+}
+
+static int edit(struct site_plan *p, struct statement *s, const json_t *g)
+{
+	json_auto_t *json = json_deep_copy(s->definition ?: definition_next(g));
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	_cleanup_(buf_free) struct buf lines = { 0 };
+	int ret = settle(s, json, &spec);
+	struct site_change *c;
+
+	if (ret)
+		return ret;
+	if (!strcmp(cli_str(json, "cpu"), "best")) { /* it has chosen at its birth */
+		json_object_del(json, "cpu");
+		mem_freep(&spec->cpu);
+	}
+	compare_origin(p, s, g);
+	if (*cli_str(json, "uuid") && strcasecmp(cli_str(json, "uuid"), cli_str(g, "uuid"))) {
+		site_add(p, SITE_OBSTACLE, "guest", spec->name,
+			 "its uuid is %s, and cannot be changed: leave \"uuid\" out",
+			 cli_str(g, "uuid"));
+		return 0;
+	}
+	need_volumes(p, spec);
+	diff(g, spec, &lines);
+	if (!lines.len) {
+		name_pending(p, s, g);
+		return 0;
+	}
+	c = site_add(p, SITE_CHANGE, "guest", spec->name, NULL);
+	buf_str(&c->details, lines.data);
+	site_say(c, "guest", "edit", spec->name, "-", NULL);
+	c->input = json_dumps(json, JSON_COMPACT);
+	c->speaks = *cli_str(g, "node") && !wants(s, "stopped");
+	return 0;
+}
+
+int site_plan_definition(struct site_plan *p, struct statement *s)
+{
+	if (wants(s, "absent"))
+		return 0;
+	if (guest_of(p, s))
+		return edit(p, s, guest_of(p, s));
+	if (s->definition)
+		return define(p, s);
+	if (cli_flag(&s->cli, OPT_TEMPLATE))
+		return instantiate(p, s);
+	site_add(p, SITE_OBSTACLE, "guest", name_of(s),
+		 "it is missing: write %s.json, or give --template in %s", name_of(s), s->place);
+	return 0;
+}

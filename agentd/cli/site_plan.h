@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What the files that compare a site with its cluster share. */
+#ifndef DOMUS_CLI_SITE_PLAN_H
+#define DOMUS_CLI_SITE_PLAN_H
+
+#include "site.h"
+#include "volume.h"
+
+#include "policy/model.h"
+
+struct site_plan {
+	struct cli *cli;
+	const struct site *site;
+	site_changes *changes;
+	/* The next three are the cluster as the changes so far would leave it. */
+	struct model *model;     /* its guests, nodes, facts and rules */
+	json_t *pools, *volumes; /* as pool.list and volume.list give them */
+	json_t *guests;          /* name -> the guest as guest.show gives it now */
+};
+
+/* Adds the changes that @s asks for. 0, or the exit code after it has told why. */
+typedef int site_plan_fn(struct site_plan *p, struct statement *s);
+site_plan_fn site_plan_pool, site_plan_volume;
+site_plan_fn site_plan_node, site_plan_fact, site_plan_fence, site_plan_alert, site_plan_guard,
+	site_plan_backup;
+site_plan_fn site_plan_stop, site_plan_undefine, site_plan_definition, site_plan_start;
+/* Sorts the changes from @first on, which start or stop guests, as the rules `order` want it. */
+void site_plan_sort(struct site_plan *p, size_t first, bool stops);
+/* Fills p->guests with the guest of @s, if there is one. */
+site_plan_fn site_plan_fetch;
+
+/* A new change, with one line of details unless @fmt is NULL. Valid until the next one is added. */
+struct site_change *site_add(struct site_plan *p, enum site_action action, const char *kind,
+			     const char *name, const char *fmt, ...)
+	__attribute__((format(printf, 5, 6)));
+/* Appends words to its command, up to NULL. */
+void site_say(struct site_change *c, ...) __attribute__((sentinel));
+/* Appends the statement's arguments from @first on, and those of @options that it has. */
+void site_pass(struct site_change *c, const struct statement *s, int first, cli_option_set options);
+
+#endif

@@ -1,0 +1,241 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A site's facts, fence devices, recipients of alerts, schedules and guard. */
+#include "site_plan.h"
+
+#include "backup.h"
+#include "pairs.h"
+
+#include "hypervisor/spec.h"
+#include "policy/fact.h"
+
+#include <unistd.h>
+
+/* Sets or unsets one NAME=VALUE in @have, and appends a line if that is a change. */
+static int compare_fact(struct statement *s, const char *word, facts *have, struct buf *out)
+{
+	_cleanup_(mem_freep) char *name = mem_strndup(word, strcspn(word, "="));
+	const char *value = strchr(word, '=');
+	const struct fact *old = fact_find(have, name);
+	struct fact wanted;
+	struct err err;
+
+	if (!value++)
+		return cli_error(&s->cli, EXIT_USAGE, "%s: NAME=VALUE is wanted", word);
+	if (!strcmp(s->kind, "fact") && spec_has_key(name))
+		return cli_error(&s->cli, EXIT_USAGE,
+				 "%s is a key of the definition: write it behind: guest %s", name,
+				 s->cli.args[0]);
+	if (fact_parse(name, *value ? value : "x", &wanted, &err) < 0)
+		return cli_error(&s->cli, EXIT_USAGE, "%s", err.text);
+	if (*value ? old && fact_equal(old, &wanted) : !old)
+		return 0;
+	buf_printf(out, "%s %s -> %s\n", name, old ? fact_show(old).text : "(none)",
+		   *value ? value : "(none)");
+	if (*value)
+		fact_set(have, &wanted, NULL);
+	else
+		fact_unset(have, name);
+	return 0;
+}
+
+static int compare_facts(struct site_plan *p, struct statement *s, facts *have, const char *noun,
+			 const char *verb)
+{
+	_cleanup_(buf_free) struct buf lines = { 0 };
+	struct site_change *c;
+	int ret = 0;
+
+	for (int i = 1; ret == 0 && i < s->cli.n_args; i++)
+		ret = compare_fact(s, s->cli.args[i], have, &lines);
+	if (ret || !lines.len)
+		return ret;
+	c = site_add(p, SITE_CHANGE, s->kind, s->cli.args[0], NULL);
+	buf_str(&c->details, lines.data);
+	site_say(c, noun, verb, NULL);
+	site_pass(c, s, 0, 0);
+	return 0;
+}
+
+static int lacks(struct site_plan *p, const struct statement *s, const char *what)
+{
+	site_add(p, SITE_OBSTACLE, s->kind, s->cli.args[0],
+		 "there is no %s of this name: correct %s", what, s->place);
+	return 0;
+}
+
+int site_plan_node(struct site_plan *p, struct statement *s)
+{
+	struct node *n = model_node_named(p->model, s->cli.args[0]);
+
+	return n ? compare_facts(p, s, &n->facts, "node", "set") : lacks(p, s, "node");
+}
+
+int site_plan_fact(struct site_plan *p, struct statement *s)
+{
+	struct guest *g = model_guest(p->model, s->cli.args[0]);
+
+	return g ? compare_facts(p, s, &g->facts, "guest", "fact") : lacks(p, s, "guest");
+}
+
+/* The agent tells no value of a parameter, and tells only root whether they are right. */
+static int compare_params(struct site_plan *p, struct statement *s, const char *whose,
+			  struct buf *out)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	json_t *params, *key;
+	size_t i;
+	int ret;
+
+	if (geteuid()) {
+		site_add(p, SITE_OTHER, s->kind, s->cli.args[0],
+			 "only root can compare its parameters");
+		return 0;
+	}
+	ret = pairs_take(&s->cli, 2, &params);
+	if (ret == 0)
+		ret = cli_call(p->cli, METHOD_PARAMS_DIFF,
+			       json_pack("{s:s, s:o}", whose, s->cli.args[0], "params", params),
+			       &r);
+	json_array_foreach(r.result, i, key)
+		buf_printf(out, "%s%s", i ? ", " : "parameters: ", json_string_value(key) ?: "?");
+	buf_str(out, i ? "\n" : "");
+	return ret;
+}
+
+static void set(struct site_plan *p, struct statement *s, bool is_new, const struct buf *lines)
+{
+	struct site_change *c;
+
+	if (!lines->len)
+		return;
+	c = site_add(p, is_new ? SITE_ADD : SITE_CHANGE, s->kind, s->cli.args[0], NULL);
+	buf_str(&c->details, lines->data);
+	site_say(c, s->kind, "set", NULL);
+	site_pass(c, s, 0, OPT(POWER_ON) | OPT(FORCE));
+}
+
+static void compare_word(const char *has, const char *wanted, struct buf *out)
+{
+	if (strcmp(has, wanted))
+		buf_printf(out, "%s%s%s\n", has, *has ? " -> " : "", *wanted ? wanted : "none");
+}
+
+int site_plan_fence(struct site_plan *p, struct statement *s)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	_cleanup_(buf_free) struct buf lines = { 0 };
+	const char *agent = strcmp(s->cli.args[1], "none") ? s->cli.args[1] : "";
+	bool power_on = cli_flag(&s->cli, OPT_POWER_ON);
+	int ret = cli_call(p->cli, METHOD_FENCE_LIST, NULL, &r);
+	const json_t *device = cli_member(r.result, "node", s->cli.args[0]);
+
+	if (ret || !device)
+		return ret ?: lacks(p, s, "node");
+	compare_word(cli_str(device, "agent"), agent, &lines);
+	if (*agent && power_on != cli_bool(device, "power_on"))
+		buf_printf(&lines, "%s --power-on\n", power_on ? "with" : "without");
+	if (*agent)
+		ret = compare_params(p, s, "node", &lines);
+	if (ret == 0)
+		set(p, s, !*cli_str(device, "agent"), &lines);
+	return ret;
+}
+
+int site_plan_alert(struct site_plan *p, struct statement *s)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	_cleanup_(buf_free) struct buf lines = { 0 };
+	const char *name = s->cli.args[0];
+	int ret = cli_call(p->cli, METHOD_ALERT_LIST, NULL, &r);
+	const json_t *recipient = cli_member(r.result, "name", name);
+
+	if (ret)
+		return ret;
+	if (!strcmp(s->cli.args[1], "absent")) {
+		if (recipient)
+			site_say(site_add(p, SITE_REMOVE, "alert", name, NULL), "alert", "remove",
+				 name, NULL);
+		return 0;
+	}
+	compare_word(cli_str(recipient, "program"), s->cli.args[1], &lines);
+	ret = compare_params(p, s, "name", &lines);
+	if (ret == 0)
+		set(p, s, !recipient, &lines);
+	return ret;
+}
+
+int site_plan_guard(struct site_plan *p, struct statement *s)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	bool on = !strcmp(s->cli.args[0], "on"), softdog = cli_flag(&s->cli, OPT_SOFTDOG);
+	struct site_change *c;
+	int ret;
+
+	if (!on && (softdog || strcmp(s->cli.args[0], "off")))
+		return cli_error(&s->cli, EXIT_USAGE, "write: guard on [--softdog], or: guard off");
+	ret = cli_call(p->cli, METHOD_GUARD_STATUS, NULL, &r);
+	if (ret ||
+	    (on == cli_bool(r.result, "on") && (!on || softdog == cli_bool(r.result, "softdog"))))
+		return ret;
+	c = site_add(p, SITE_CHANGE, "guard", "", "%s%s -> %s%s",
+		     cli_bool(r.result, "on") ? "on" : "off",
+		     cli_bool(r.result, "softdog") ? " --softdog" : "", s->cli.args[0],
+		     softdog ? " --softdog" : "");
+	site_say(c, "guard", NULL);
+	site_pass(c, s, 0, OPT(SOFTDOG));
+	c->speaks = on;
+	return 0;
+}
+
+static void say_schedule(const json_t *b, struct buf *out)
+{
+	if (!cli_int(b, "daily") && !cli_int(b, "weekly") && !cli_int(b, "monthly")) {
+		buf_str(out, "off");
+		return;
+	}
+	backup_schedule_out(b, out);
+	buf_printf(out, " to %s", cli_str(b, "place"));
+}
+
+/* As `backup schedule` does, it keeps what the statement does not name. */
+static int read_schedule(struct statement *s, json_t *b)
+{
+	const char *place = s->cli.options[OPT_TO];
+
+	if (s->cli.n_args == 2 && !strcmp(s->cli.args[1], "off"))
+		return json_object_clear(b);
+	for (int i = 1; i < s->cli.n_args; i++)
+		if (!backup_take_setting(s->cli.args[i], b))
+			return cli_error(&s->cli, EXIT_USAGE,
+					 "cannot read %s: " BACKUP_SCHEDULE_HINT, s->cli.args[i]);
+	if (!cli_int(b, "daily") && !cli_int(b, "weekly") && !cli_int(b, "monthly"))
+		return cli_error(&s->cli, EXIT_USAGE, BACKUP_SCHEDULE_HINT);
+	if (!place || place[0] != '/')
+		return cli_error(&s->cli, EXIT_USAGE, "name the place, as in: --to /mnt/backup");
+	return json_object_set_new(b, "place", json_string(place));
+}
+
+int site_plan_backup(struct site_plan *p, struct statement *s)
+{
+	_cleanup_(buf_free) struct buf has = { 0 }, wanted = { 0 };
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	const char *name = s->cli.args[0];
+	json_auto_t *b = json_object();
+	struct site_change *c;
+	int ret;
+
+	if (!model_guest(p->model, name))
+		return lacks(p, s, "guest");
+	if (client_call(&p->cli->client, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name), &r) ==
+	    REPLY_OK)
+		json_object_update(b, json_object_get(r.result, "backups"));
+	say_schedule(b, &has);
+	ret = read_schedule(s, b);
+	say_schedule(b, &wanted);
+	if (ret || !strcmp(has.data, wanted.data))
+		return ret;
+	c = site_add(p, SITE_CHANGE, "backup", name, "%s -> %s", has.data, wanted.data);
+	site_say(c, "backup", "schedule", NULL);
+	site_pass(c, s, 0, OPT(TO));
+	return 0;
+}

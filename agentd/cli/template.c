@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * From a word of the command line to a template's version. */
+#include "template.h"
+
+#include "base/mem.h"
+#include "policy/text.h"
+
+static void take(struct chosen_template *t, json_t *version)
+{
+	t->version = version;
+	snprintf(t->title, sizeof(t->title), "%s@%d", cli_str(t->whole, "name"),
+		 (int)cli_int(version, "version"));
+}
+
+int template_turn(struct cli *cli, struct chosen_template *t, const char *word)
+{
+	const char *name = cli_str(t->whole, "name");
+	size_t i, len = strlen(name);
+	json_t *version;
+
+	if (!strncmp(word, name, len) && word[len] == '@')
+		word += len + 1;
+	json_array_foreach(json_object_get(t->whole, "versions"), i, version)
+		if (!strcmp(word + (*word == 'v'), NUM(cli_int(version, "version")))) {
+			take(t, version);
+			return 0;
+		}
+	return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
+			 "template %s has no version \"%s\": see: domus template show %s", name,
+			 word, name);
+}
+
+int template_turn_back(struct cli *cli, struct chosen_template *t)
+{
+	const json_t *versions = json_object_get(t->whole, "versions");
+
+	for (size_t i = 1; i < json_array_size(versions); i++)
+		if (json_array_get(versions, i) == t->version) {
+			take(t, json_array_get(versions, i - 1));
+			return 0;
+		}
+	return cli_error(cli, EXIT_REFUSED, "there is no version before %s", t->title);
+}
+
+int template_choose(struct cli *cli, const char *word, struct chosen_template *t)
+{
+	_cleanup_(mem_freep) char *name = mem_strndup(word, strcspn(word, "@"));
+	const char *at = strchr(word, '@');
+	int ret = cli_call(cli, METHOD_TEMPLATE_LIST, json_pack("{s:s}", "name", name), &t->reply);
+
+	if (ret)
+		return ret;
+	t->whole = json_array_get(t->reply.result, 0);
+	if (!t->whole)
+		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
+				 "there is no template %s: see: domus template list", name);
+	t->named = at;
+	return template_turn(cli, t, at ? at + 1 : NUM(cli_int(t->whole, "current")));
+}
+
+void template_clear(struct chosen_template *t)
+{
+	reply_clear(&t->reply);
+}
