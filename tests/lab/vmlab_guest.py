@@ -85,11 +85,11 @@ def active(machine: Machine, name: str) -> bool:
     return f"vg0-{name}:" in machine.sh("dmsetup table")
 
 
-def migrate(cluster: list[Machine], name: str, number: int) -> None:
+def migrate(cluster: list[Machine], name: str, number: int, how: str = "--plain") -> None:
     """It goes to the second node while a client counts there: nothing is lost, and the volume goes with it."""
     first, second = cluster
     client = Client(second, number)
-    domus(first, f"guest migrate {name} n2")
+    domus(first, f"guest migrate {name} n2 {how}")
     client.wait_for_more()
     seen = client.stop()
     counts = [count for _, count in seen]
@@ -112,7 +112,7 @@ def test_a_raw_volume_migrates(cluster: list[Machine], figure) -> None:
     began = time.monotonic()
     run_guest(cluster, "raw1", 1, "16M")
     figure("vmlab.guest_start_s", time.monotonic() - began, "s", 1)
-    migrate(cluster, "raw1", 1)
+    migrate(cluster, "raw1", 1, how="")     # one is encrypted: that takes an emulated processor long
     cluster[0].sh("/opt/domus guest stop raw1 --now")
 
 

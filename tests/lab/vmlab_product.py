@@ -13,6 +13,7 @@ from vmlab import Machine
 DISK = "/dev/disk/by-id/wwn-0x5000c50000000000"
 TOKEN_MS = 10000        # emulated nodes on a busy host answer late
 JOIN_S = 120
+ORDER_S = 600           # an encrypted migration between emulated processors takes two minutes on a busy host
 # A bridge for guests takes the card's place; without forward_delay=0 it keeps a new guest waiting for half a minute.
 BRIDGE = """
 modprobe -a bridge tun kvm_amd
@@ -28,7 +29,7 @@ ip addr add "$address" dev br0
 
 def domus(machine: Machine, words: str) -> dict | list:
     """Runs domus there; it has to succeed."""
-    return json.loads(machine.sh(f"/opt/domus {words} --json"))["result"]
+    return json.loads(machine.sh(f"/opt/domus {words} --json", ORDER_S))["result"]
 
 
 def start_agent(machine: Machine) -> None:
