@@ -58,6 +58,17 @@ static void say_progress(struct follow *f, const json_t *move, struct buf *text)
 		buf_printf(text, ", %" PRIu64 " MiB/s", t->rate >> 20);
 }
 
+/* A guest that starts anew has ended, and the reason before the newest one says how. */
+static void say_restart(const struct follow *f, const json_t *g, struct buf *text)
+{
+	const json_t *reasons = json_object_get(g, "reasons");
+	const json_t *before = json_array_get(reasons, json_array_size(reasons) - 2);
+
+	buf_printf(text, "%s has ended, and starts anew %s", f->name, show_reason(g));
+	if ((uint64_t)cli_int(before, "index") > f->since)
+		buf_printf(text, "; before that: %s", cli_str(before, "text"));
+}
+
 static enum verdict look(struct follow *f, const struct reply *r, struct buf *text)
 {
 	const json_t *g = r->result;
@@ -76,6 +87,8 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 	else if (is(g, "state", "running"))
 		buf_printf(text, "%s did not leave %s: %s", f->name, cli_str(g, "node"),
 			   show_reason(g));
+	else if (is(g, "state", "starting"))
+		say_restart(f, g, text);
 	else
 		buf_printf(text, "%s is %s now: %s", f->name, cli_str(g, "state"),
 			   show_reason(g));
