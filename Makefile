@@ -229,18 +229,20 @@ PAGES := $(foreach m,$(MANUALS),$(B)/man/$(if $(filter domus% ocf_%,$(notdir $m)
 vpath %.scd $(sort $(dir $(MANUALS)))
 # One that cannot be read would be found out by whoever installs it.
 lint: $(PAGES)
+# This first line tells man that a page may have tables.
+SCDOC := { printf '%s\n' "'\\\" t"; scdoc; }
 $(B)/man/domus-%: %.scd
 	@mkdir -p $(@D)
-	$(Q)scdoc <$< >$@
+	$(Q)$(SCDOC) <$< >$@
 $(B)/man/%: %.scd
 	@mkdir -p $(@D)
-	$(Q)scdoc <$< >$@
+	$(Q)$(SCDOC) <$< >$@
 
 # The API's methods are told by the program that answers them.
 $(B)/man/domus-api.7: agentd/proto/domus-api.7.scd $(B)/bin/domus-agentd
 	@mkdir -p $(@D)
 	$(Q)$(B)/bin/domus-agentd --methods | sed -E 's/^([a-z.-]+) /*\1* /; s/_/\\_/g; s/\[/\\[/g' | \
-		sed -e '/^@METHODS@$$/{r /dev/stdin' -e 'd}' $< | scdoc >$@
+		sed -e '/^@METHODS@$$/{r /dev/stdin' -e 'd}' $< | $(SCDOC) >$@
 
 # What is installed, without the tests' programs.
 product: $(foreach p,$(PROGRAMS),$(if $($p.install),$(B)/bin/$p)) $(PAGES)
