@@ -64,7 +64,7 @@ def test_one_node(make_lab: Callable[..., Lab]) -> None:
     n1.pending.write_text("keep vim\n" * 200_000)
     expect(n1.update(), REFUSED, "too long")
     n1.program.chmod(0o644)
-    expect(n1.update(), REFUSED, "Permission denied")
+    expect(n1.update(), REFUSED, "is not executable")
     assert not n1.changes()
     n1, = hosts(cluster, "reboot linux-image\n")
     cluster.run("web1")
