@@ -247,6 +247,21 @@ static void finish_marks(struct job *j, struct err *err, const char *out, size_t
 	vec_free(&marks);
 }
 
+/* Each operation has its own kind of callback. @out: what the script has printed. */
+static void finish_any(struct job *j, struct err *err, const char *out, size_t len)
+{
+	if (j->work.op == STORAGE_LIST)
+		finish_list(j, err, out, len);
+	else if (j->work.op == STORAGE_SPACE)
+		finish_space(j, err, out);
+	else if (j->work.op == STORAGE_IDENTIFY)
+		finish_marks(j, err, out, len);
+	else if (j->work.op == STORAGE_MAP)
+		finish_map(j, err, out);
+	else
+		finish(j, err);
+}
+
 static int run(struct job *j, struct err *ret_err);
 
 /* What was killed could not tidy up after itself. True when a child does it now. */
@@ -272,7 +287,7 @@ static void again(void *arg)
 	struct err err;
 
 	if (run(j, &err) < 0)
-		finish(j, &err);
+		finish_any(j, &err, "", 0);
 }
 
 /* Each script can begin in the middle. Only a new image has no second copy of what it was made of. */
@@ -294,7 +309,7 @@ static void child_ended(void *arg, const struct child_end *end)
 	j->child = NULL;
 	if (j->cleaning) {
 		err = j->result;
-		finish(j, &err);
+		finish_any(j, &err, "", 0);
 		return;
 	}
 	if (wait_for_lock(j, end))
@@ -303,16 +318,7 @@ static void child_ended(void *arg, const struct child_end *end)
 		tell_place(j, end->out);
 	if (end->status < 0 && clean_up(j, &err))
 		return;
-	if (j->work.op == STORAGE_LIST)
-		finish_list(j, &err, end->out, end->out_len);
-	else if (j->work.op == STORAGE_SPACE)
-		finish_space(j, &err, end->out);
-	else if (j->work.op == STORAGE_IDENTIFY)
-		finish_marks(j, &err, end->out, end->out_len);
-	else if (j->work.op == STORAGE_MAP)
-		finish_map(j, &err, end->out);
-	else
-		finish(j, &err);
+	finish_any(j, &err, end->out, end->out_len);
 }
 
 static void child_said(void *arg, const char *text, size_t len)

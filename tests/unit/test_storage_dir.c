@@ -419,6 +419,35 @@ static void killed_creation_is_cleaned_up(void **state)
 	storage_free(s);
 }
 
+static void on_no_marks(void *ctx, const struct err *err, const struct storage_mark *marks, size_t n)
+{
+	assert_null(marks);
+	assert_int_equal(n, 0);
+	on_done(ctx, err);
+}
+
+/* A file server may stall for longer than marking the pool may take. */
+static void killed_marking_tells_of_no_marks(void **state)
+{
+	struct fixture *f = *state;
+	struct fake fake = { 0 };
+	struct children children = { &fake_ops, &fake };
+	struct storage *s = storage_new(&f->env, &children, backends);
+	struct pool_conf conf = { .name = "files", .backend = "dir", .path = "/srv/x" };
+	struct child_end killed = {
+		.status = -1, .signo = 9, .timed_out = true, .out = "", .err = ""
+	};
+	struct child_end fine = { .out = "", .err = "" };
+	struct result r = { 0 };
+
+	assert_int_equal(storage_pool(s, &conf, NULL), 0);
+	assert_int_equal(storage_identify(s, "files", "ours", NULL, on_no_marks, &r, NULL), 0);
+	fake.done(fake.arg, &killed);
+	fake.done(fake.arg, &fine);
+	assert_int_equal(r.err.code, -ETIMEDOUT);
+	storage_free(s);
+}
+
 /* A list that was cut off is an error, never a shorter list. */
 static void cut_off_list(void **state)
 {
@@ -451,6 +480,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(looked_at, setup, teardown),
 		cmocka_unit_test_setup_teardown(ended_in_between, setup, teardown),
 		cmocka_unit_test_setup_teardown(killed_creation_is_cleaned_up, setup, teardown),
+		cmocka_unit_test_setup_teardown(killed_marking_tells_of_no_marks, setup, teardown),
 		cmocka_unit_test_setup_teardown(cut_off_list, setup, teardown),
 		cmocka_unit_test_setup_teardown(full_disk, setup, teardown),
 	};
