@@ -84,7 +84,7 @@ only when it is complete and on the disk; it never replaces another. If the disk
 dies meanwhile, a file called _.NAME.\*.domus-new_ may be left; it is no volume, and the next creation in this folder
 after a day removes it.
 
-Images are read by qemu-img in a box of its own (bubblewrap): as nobody, without network, with that one file, a limit on memory and
+Images are read by qemu-img in a box of its own (bubblewrap): as nobody (on NFS with the uid 0, but without root's powers), without network, with that one file, a limit on memory and
 few system calls; what it makes is written as a new volume, so that nothing of the image's own format is left.
 
 _Delete_ removes the file if no guest names it. A folder that is missing is an error, not a deleted volume.

@@ -24,18 +24,23 @@ enum image_step { STEP_FETCH, STEP_HEAD, STEP_SUM, STEP_UNPACK, STEP_LIST, STEP_
 /*
  * box IN OUT COMMAND: in there IN is /in/image and OUT, unless it is "", /out/image. Root's rights over files are kept, since the
  * image may be anybody's, and there are no other files. It has no network, unless $alone is empty; $more: other options.
+ *
+ * A file server (NFS, FUSE) goes by the user and ignores those rights. If it refuses nobody, the command keeps the uid 0, and nothing else of root.
+ * A command with a network never does: local daemons trust that uid.
  */
 #define BOX \
+	"drop='--regid 65534 --clear-groups --inh-caps=-all,+dac_override --ambient-caps=-all,+dac_override --bounding-set=-all,+dac_override'\n" \
 	"box() {\n" \
-	"	in=$1 out=$2; shift 2\n" \
+	"	in=$1 out=$2 user=65534; shift 2\n" \
+	"	[ -z \"${alone-yes}\" ] || setpriv --reuid $user $drop sh -c 'true <\"$0\" && { [ -z \"$1\" ] || [ -b \"$1\" ] || true >>\"$1\"; }' \\\n" \
+	"		\"$in\" \"$out\" 2>/dev/null || user=0\n" \
 	"	bwrap ${alone---unshare-net} ${more-} --unshare-pid --unshare-ipc --unshare-uts --unshare-cgroup --die-with-parent --new-session \\\n" \
 	"		--ro-bind /usr /usr --symlink usr/lib /lib --symlink usr/lib64 /lib64 --symlink usr/bin /bin --dev /dev \\\n" \
 	"		--ro-bind \"$in\" /in/image ${out:+--dev-bind \"$out\" /out/image} --chdir / --clearenv --setenv LANG C --setenv PATH /usr/bin \\\n" \
 	"		--cap-drop ALL --cap-add CAP_DAC_OVERRIDE --cap-add CAP_SETUID --cap-add CAP_SETGID --cap-add CAP_SETPCAP \\\n" \
 	"		--seccomp 4 4</proc/self/fd/3 -- \\\n" \
 	"		/usr/bin/prlimit --as=4294967296 --nofile=256 --core=0 --fsize=\"${limit:-unlimited}\" \\\n" \
-	"		/usr/bin/setpriv --reuid 65534 --regid 65534 --clear-groups --inh-caps=-all,+dac_override \\\n" \
-	"		--ambient-caps=-all,+dac_override --bounding-set=-all,+dac_override --no-new-privs -- \"$@\" 3<&-\n" \
+	"		/usr/bin/setpriv --reuid $user $drop --no-new-privs -- \"$@\" 3<&-\n" \
 	"}\n"
 
 /* $2 may become as large as there is room, but for a little. */
@@ -54,8 +59,8 @@ static const struct {
 	[STEP_FETCH] = { "fetch", BOX "umask 077; : >\"$2\" || exit 1\n" LIMIT
 				  "alone= more=\n"
 				  "for x in resolv.conf hosts nsswitch.conf ssl; do more=\"$more --ro-bind-try /etc/$x /etc/$x\"; done\n"
-				  "box \"${4:-/dev/null}\" \"$2\" /usr/bin/curl -q --netrc-optional --netrc-file /in/image -g -f -L -# --proto =http,https --proto-redir =http,https --max-redirs 8 \\\n"
-				  "	--connect-timeout 30 --speed-limit 1024 --speed-time 120 -o /out/image --url \"$1\"\n", 7 * 86400 * US_PER_S },
+				  "box \"${4:-/dev/null}\" '' /usr/bin/curl -q --netrc-optional --netrc-file /in/image -g -f -L -# --proto =http,https --proto-redir =http,https --max-redirs 8 \\\n"
+				  "	--connect-timeout 30 --speed-limit 1024 --speed-time 120 --url \"$1\" >\"$2\"\n", 7 * 86400 * US_PER_S },
 	[STEP_HEAD] = { "read", "[ -f \"$1\" ] || { echo 'it is not there, or no plain file' >&2; exit 1; }\n"
 				"stat -c %s -- \"$1\" && head -c 4096 -- \"$1\" && tail -c 512 -- \"$1\"\n", 60 * US_PER_S },
 	[STEP_SUM] = { "check", "sha256sum <\"$1\"\n", 86400 * US_PER_S },

@@ -28,13 +28,21 @@ static const unsigned refused[] = {
 	SYS_kexec_load, SYS_init_module, SYS_finit_module, SYS_delete_module, SYS_reboot, SYS_swapon, SYS_swapoff, SYS_acct,
 	SYS_quotactl, SYS_syslog, SYS_personality, SYS_pidfd_open, SYS_pidfd_getfd, SYS_fsopen, SYS_fsmount, SYS_move_mount,
 	SYS_open_tree, SYS_mount_setattr, SYS_settimeofday, SYS_clock_settime, SYS_adjtimex, SYS_clock_adjtime,
+	/* On a file server the tool may own its output, and could make a set-uid program of it. */
+	SYS_fchmod, SYS_fchmodat, SYS_fchown, SYS_fchownat, SYS_setxattr, SYS_lsetxattr, SYS_fsetxattr,
+#ifdef SYS_chmod
+	SYS_chmod, SYS_chown, SYS_lchown,
+#endif
 };
+
+/* fchmodat2. It and all later calls are unknown in the sandbox, as on an older kernel. */
+#define FIRST_UNKNOWN 452
 
 #define NETWORK 3
 
 int sandbox_filter(bool network)
 {
-	struct sock_filter program[4 + 2 * ARRAY_SIZE(refused) + 1];
+	struct sock_filter program[6 + 2 * ARRAY_SIZE(refused) + 1];
 	size_t n = 0;
 	int fd;
 
@@ -42,6 +50,8 @@ int sandbox_filter(bool network)
 	program[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCH, 1, 0);
 	program[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS);
 	program[n++] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr));
+	program[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGE | BPF_K, FIRST_UNKNOWN, 0, 1);
+	program[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS);
 	for (size_t i = network ? NETWORK : 0; i < ARRAY_SIZE(refused); i++) {
 		program[n++] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, refused[i], 0, 1);
 		program[n++] = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPERM);

@@ -515,6 +515,19 @@ static void filtered(void **state)
 	close(filter);
 }
 
+/* Nor can it change the mode of a file that it owns. */
+static void modes_stay(void **state)
+{
+	struct fixture *f = *state;
+	_cleanup_(buf_free) struct buf line = { 0 };
+	int filter = sandbox_filter(false);
+
+	buf_printf(&line, ": >x && chmod 600 x && bwrap --bind / / --seccomp 4 4</proc/%d/fd/%d -- "
+		   "sh -c '! chmod 644 x' && [ $(stat -c %%a x) = 600 ]", getpid(), filter);
+	assert_int_equal(sh(f, buf_cstr(&line)), 0);
+	close(filter);
+}
+
 static void progress_read(void **state)
 {
 	static const struct {
@@ -689,6 +702,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(not_taken_by_the_disk, setup, teardown),
 		cmocka_unit_test_setup_teardown(snapshot_given_up, setup, teardown),
 		cmocka_unit_test_setup_teardown(filtered, setup, teardown),
+		cmocka_unit_test_setup_teardown(modes_stay, setup, teardown),
 		cmocka_unit_test(progress_read),
 		cmocka_unit_test_setup_teardown(fetched, setup, teardown),
 		cmocka_unit_test_setup_teardown(fetched_with_password, setup, teardown),
