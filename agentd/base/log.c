@@ -50,6 +50,7 @@ void log_open(const char *program, bool debug)
 
 	qb_log_init(program, LOG_DAEMON, level);
 	qb_log_format_set(QB_LOG_STDERR, "%b");
+	qb_log_format_set(QB_LOG_SYSLOG, "%b");
 	set_target(QB_LOG_STDERR, !(to_syslog && stderr_is_journal()), level);
 	set_target(QB_LOG_SYSLOG, to_syslog, level);
 	is_open = true;
