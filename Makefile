@@ -5,6 +5,7 @@
 #	make check		install what is missing (as root), build, lint, unit tests, 500 simulated clusters, main lab tests
 #	make check-all [PARTS="crash-points model ..."]	what check leaves out: see ALL_PARTS below
 #	make demo [KEEP=1]	three nodes on this machine keep a guest alive
+#	make case-web case-office [FULL=1] [KEEP=1]	a shop, an office: docs/examples in a lab, with clients and crashes
 #	make unit [T="buf map"]	unit tests, or only test_buf and test_map
 #	make sim [SEEDS=N]	a simulated cluster in trouble, N times (default 500)
 #	make crash-points [SAMPLE=k]	a crash of an agent at each thing that it does

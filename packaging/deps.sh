@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 # Debian packages that building, testing and the lab need.
 #
-#	deps.sh check [model|fuzz|vm|mapping|ocf|systems|deb|rpm|packages]	names what is missing; status 1 if anything is
-#	deps.sh install [model|fuzz|vm|mapping|ocf|systems|deb|rpm|packages]	installs it as root, else prints the command that does
+#	deps.sh check [model|fuzz|vm|mapping|ocf|systems|web|office|deb|rpm|packages]	names what is missing; status 1 if anything is
+#	deps.sh install [model|fuzz|vm|mapping|ocf|systems|web|office|deb|rpm|packages]	installs it as root, else prints the command that does
 #
 # With the word model: what make model needs, and nothing else. With fuzz, vm, mapping, ocf: what make fuzz, make
 # check-vm, make bench-mapping and make bench-ocf need beyond the rest. With systems: what make check-install
 # and make bench-guest need. With deb, rpm, packages: all that make deb, make rpm and make check-packages need.
+# With web, office: what make case-web and make case-office need beyond the rest.
 #
 # While packages are installed no daemon may start (corosync's would, on the host itself):
 # policy-rc.d says so to invoke-rc.d, and is put back as it was, whatever happens.
@@ -30,6 +31,8 @@ mapping="user-mode-linux lvm2 kmod"
 release=$(cut -d . -f 1 /etc/debian_version 2>/dev/null || :)
 systems="mmdebstrap e2fsprogs dnsmasq-base debian-installer-$release-netboot-amd64"
 ocf="libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients"
+web="mmdebstrap e2fsprogs postgresql-client"
+office="mmdebstrap e2fsprogs smbclient libnfs-utils"
 deb="$build libosinfo-1.0-dev build-essential debhelper dh-apparmor po-debconf apt-utils"
 rpm="$build libosinfo-1.0-dev rpm"
 packages="$deb lintian mmdebstrap bubblewrap python3-pytest"
@@ -109,6 +112,8 @@ vm) all=$vm ;;
 mapping) all=$mapping ;;
 ocf) all=$ocf ;;
 systems) all=$systems ;;
+web) all=$web ;;
+office) all=$office ;;
 deb) all=$deb ;;
 rpm) all=$rpm ;;
 packages) all=$packages ;;
@@ -135,7 +140,7 @@ install)
 	install
 	;;
 *)
-	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems|deb|rpm|packages]" >&2
+	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems|web|office|deb|rpm|packages]" >&2
 	exit 2
 	;;
 esac
