@@ -29,7 +29,7 @@ vm="mmdebstrap e2fsprogs tgt qemu-block-extra"
 mapping="user-mode-linux lvm2 kmod"
 # Each release of Debian has only its own installer.
 release=$(cut -d . -f 1 /etc/debian_version 2>/dev/null || :)
-systems="mmdebstrap e2fsprogs dnsmasq-base debian-installer-$release-netboot-amd64"
+systems="mmdebstrap bubblewrap e2fsprogs dnsmasq-base debian-installer-$release-netboot-amd64"
 ocf="libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients"
 web="mmdebstrap e2fsprogs postgresql-client"
 office="mmdebstrap e2fsprogs smbclient libnfs-utils"

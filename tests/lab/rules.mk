@@ -29,9 +29,9 @@ bench-lab: $(LAB_NEEDS)
 .PHONY: check-install
 check-install:
 	@packaging/deps.sh install systems
-	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS) $(B)/guest/beacon
 	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider \
-		--basetemp=$(abspath $(B))/pytest-install $(if $K,-k "$K") tests/lab/real_systems.py
+		--basetemp=$(abspath $(B))/pytest-install $(if $K,-k "$K") tests/lab/real_systems.py tests/lab/real_hosts.py
 
 # Builds the packages, runs lintian, installs them into a root of their own and runs a guest there.
 .PHONY: check-packages

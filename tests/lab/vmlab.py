@@ -102,6 +102,8 @@ class Port:
 class Machine:
     """One node machine. Its disk outlives a loss of power, as a real one's does."""
 
+    poll_s, poll_max_s = POLL_S, POLL_MAX_S
+
     def __init__(self, lab: "VmLab", number: int) -> None:
         self.lab = lab
         self.name = f"n{number}"
@@ -190,12 +192,12 @@ class Machine:
     def run(self, script: str, deadline_s: float = COMMAND_S) -> Result:
         """Runs a shell script to its end, whatever that is."""
         pid = self.start(script)
-        pause, end = POLL_S, time.monotonic() + deadline_s
+        pause, end = self.poll_s, time.monotonic() + deadline_s
         while not (result := self.status(pid)):
             if time.monotonic() > end:
                 raise LabError(f"{self.name}: {script[:80]}: not within {deadline_s:g} s")
             time.sleep(pause)
-            pause = min(pause * 1.5, POLL_MAX_S)
+            pause = min(pause * 1.5, self.poll_max_s)
         return result
 
     def sh(self, script: str, deadline_s: float = COMMAND_S) -> str:

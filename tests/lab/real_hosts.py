@@ -1,0 +1,235 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Three Debian hosts with systemd, from the packages over an update to their purge (make check-install K=debian12).
+
+The tests of one release are one story on the same hosts, in the order of this file.
+"""
+
+from __future__ import annotations
+
+import itertools
+import json
+import re
+import time
+from typing import Iterator
+
+import pytest
+
+import debroot
+import figures
+from conftest import FAILED
+from hostkit import NAS, PATIENCE_S, Host, Site, side_by_side
+from hostswitch import BEACON_PERIOD_S
+from labproc import wait_for
+
+EARLIER = "7e035fbc"    # the update begins with the packages of this commit; they have to know the present ledger level
+# What the test adds to the commands of docs/install.md. Emulated hosts that share two processors need the longest timeout.
+ADDITIONS = {"apt-get": "-y", "domus setup": "--yes", "--name": "--ring-timeout 4000",
+             "guest install": "--os generic --memory 32M --disk-size 16M nic.model=rtl8139"}
+# What setup may leave to a person at this site.
+EXPECTED = "is leased|one link only|clock is not synchronised|the token's time is|the wait for an expiry"
+NETWORK = "ip -4 -o address | cut -d ' ' -f 2-7; ip route; cat /etc/network/interfaces; ls /etc/systemd/network /sys/class/net"
+
+
+class Story:
+    """A site, and what a person has typed there."""
+
+    def __init__(self, build, release: str) -> None:
+        self.build, self.release, self.suite = build, release, debroot.SUITES[release]
+        self.packages = {"present": debroot.repository(build, self.suite), "earlier": debroot.repository(build, self.suite, EARLIER)}
+        self.site = Site(build, self.suite, self.packages)
+        self.typed: list[str] = []
+        self.seconds = 0.0
+        self.token = ""
+        self.broken = False
+
+    def type(self, name: str, command: str) -> str:
+        command = re.sub(r"--image \S+", "--image beacon.raw", command.replace("TOKEN", self.token))
+        command = " ".join([command, *(more for words, more in ADDITIONS.items() if words in command)])
+        self.typed.append(command)
+        said = self.host(name).sh(f"{command} 2>&1")
+        print(f"{name}# {command}\n{said}")
+        self.token = "".join(re.findall(r"^domus setup --join (\S+)$", said, re.M)) or self.token
+        return said
+
+    def install(self) -> None:
+        """The manual's commands for apt, on all hosts at once."""
+        side_by_side(lambda host: host.sh("apt-get update"), self.site.hosts)
+        began = time.monotonic()
+        side_by_side(lambda line: self.type(*line), [line for line in manual() if line[1].startswith("apt-get")])
+        self.seconds += time.monotonic() - began
+
+    def set_up(self) -> list[str]:
+        """The manual's other commands, until the guest is heard and guarded. Returns what they have printed."""
+        began = time.monotonic()
+        said = [self.type(*line) for line in manual() if not line[1].startswith("apt-get")]
+        self.hear()
+        self.await_guard()
+        self.seconds += time.monotonic() - began
+        return said
+
+    def host(self, name: str) -> Host:
+        return next(host for host in self.site.hosts if host.name == name)
+
+    def owner_and_others(self) -> list[Host]:
+        """The hosts that are on. The guest's host comes first."""
+        hosts = [host for host in self.site.hosts if host.is_on()]
+        owner = hosts[0].domus("guest show web1")["node"]
+        return sorted(hosts, key=lambda host: host.name != owner)
+
+    def hear(self) -> float:
+        """Waits for the guest's next frame, and returns its time."""
+        now = time.time()
+        return wait_for(lambda: self.site.switch.frames(now), PATIENCE_S, "the guest is not heard", 0.2)[0].time
+
+    def has_run_since(self, since: float) -> bool:
+        """Whether the guest runs, and has not booted since then."""
+        self.hear()
+        return all(one.count < other.count for one, other in itertools.pairwise(self.site.switch.frames(since)))
+
+    def gap_ms(self, since: float) -> float:
+        """How much later than its period the guest's latest frame came."""
+        self.hear()
+        return 1000 * (max(other.time - one.time for one, other in itertools.pairwise(self.site.switch.frames(since))) - BEACON_PERIOD_S)
+
+    def await_guard(self) -> None:
+        def armed() -> bool:
+            asked = self.site.hosts[0].run("domus guard status --json", PATIENCE_S)        # fails while that agent starts
+            guards = [] if asked.status else [node["guard"] for node in json.loads(asked.out)["result"]["nodes"]]
+            return len(guards) == 3 and all(guard["armed"] and guard["settled"] for guard in guards)
+        wait_for(armed, PATIENCE_S, "not all hosts are guarded", 2)
+
+    def figure(self, name: str, value: float, unit: str) -> None:
+        """The plain name holds the figure of the release that ran last."""
+        figures.write(self.build, "install", {key: {"value": round(value, 1), "unit": unit, "runs": 1} for key in (name, f"{name}.{self.release}")})
+
+
+def manual() -> list[tuple[str, str]]:
+    """Hosts and commands."""
+    return re.findall(r"^(n\d)# (.*?) *(?:#.*)?$", (debroot.TOP / "docs/install.md").read_text(), re.M)
+
+
+@pytest.fixture(name="told", scope="module", params=debroot.SUITES)
+def _told(request, build) -> Iterator[Story]:
+    story = Story(build, request.param)
+    try:
+        story.site.up(NAS)
+        yield story
+    finally:
+        story.site.down()
+
+
+@pytest.fixture(name="story")
+def _story(request, told) -> Iterator[Story]:
+    assert not told.broken, "an earlier test of this story has failed"
+    yield told
+    told.broken = request.node.stash.get(FAILED, False)
+    for host in told.site.hosts if told.broken else ():
+        print(f"==> {host.name}\n{host.console()[-2000:]}{host.run('journalctl -n 80').out if host.is_on() else 'is off'}")
+
+
+def expect_no_complaint(host: Host) -> None:
+    """In all boots so far."""
+    assert host.sh("systemctl --failed --no-legend; journalctl -q -g 'apparmor=\"DENIED|ordering\\scycle|lease\\shas run out' || :") == ""
+
+
+def test_installing_starts_nothing(story):
+    story.install()
+    for host in story.site.hosts:
+        assert host.run("systemctl is-active domus-agentd domus-guardd domus-node-shutdown").out.split() == ["inactive"] * 3
+
+
+def test_a_bridge_without_a_yes_is_taken_back(story):
+    def try_it(host: Host) -> None:
+        before = host.sh(NETWORK)
+        said = host.run("mkfifo keys; exec 3<>keys; echo yes >&3; script -qec 'domus setup' /dev/null <&3", PATIENCE_S).out
+        assert "still work?" in said and "was not confirmed" in said, said
+        wait_for(lambda: host.sh(NETWORK) == before, 120, f"{host.name}'s network is not as it was:\n{before}\n{said}", 2)
+    side_by_side(try_it, story.site.hosts)
+
+
+def test_the_manual_leads_to_a_protected_guest(story):
+    said = story.set_up()
+    assert [line for line in re.findall(r"^- .*", said[2], re.M) if not re.search(EXPECTED, line)] == []
+    assert len(story.typed) <= 7
+    story.figure("install.commands", len(story.typed), "commands")
+    story.figure("install.minutes", story.seconds / 60, "min")
+    for host in story.site.hosts:
+        assert " dev br0" in host.sh("ip route show default")
+        assert host.sh("cd /sys/class/watchdog/watchdog0; cat identity state") == "i6300ESB timer\nactive\n"
+        assert "[info]" not in host.sh("journalctl -u domus-agentd")        # each line names its level itself
+    qemu = story.owner_and_others()[0].sh("ps -ww -o label,args -C qemu-system-x86_64")
+    assert "domus-launch//qemu (enforce)" in qemu and "-accel kvm" in qemu
+
+
+def test_an_update_from_earlier_packages_touches_no_guest(story):
+    """The guest's host goes back to those packages first, since the manual's commands had to be this tree's."""
+    since, (owner, other, _) = story.hear(), story.owner_and_others()
+    guest = owner.sh("pidof qemu-system-x86_64")
+    owner.sh("dpkg -i /opt/earlier/domus_*.deb /opt/earlier/domus-agent_*.deb")
+    story.await_guard()
+    began = story.hear()
+    other.sh("domus cluster update --dry-run")
+    story.figure("update.control_gap_ms", story.gap_ms(began), "ms")
+    began = story.hear()
+    print(other.sh("domus cluster update"))
+    story.figure("update.guest_gap_ms", story.gap_ms(began), "ms")
+    counts = [frame.count for frame in story.site.switch.frames(since)]
+    assert counts == list(range(counts[0], counts[-1] + 1)) and owner.sh("pidof qemu-system-x86_64") == guest
+    assert owner.sh("domus-agentd --version").split()[1] == debroot.version(story.packages["present"])
+    running = owner.sh("for unit in agentd guardd; do readlink /proc/$(systemctl show -P MainPID domus-$unit)/exe; done")
+    assert running == "/usr/sbin/domus-agentd\n/usr/sbin/domus-guardd\n"       # no file that was "(deleted)"
+    story.await_guard()
+
+
+def test_a_host_sends_its_guest_away_before_it_reboots(story):
+    since, (owner, other, _) = story.hear(), story.owner_and_others()
+    boot = owner.boot_id()
+    owner.start("systemctl reboot")
+    owner.up(boot)
+    story.await_guard()
+    assert other.domus("guest show web1")["node"] != owner.name and story.has_run_since(since)
+    other.sh(f"domus guest migrate web1 {owner.name}")
+    assert story.has_run_since(since)
+
+
+def test_an_update_empties_reboots_and_fills_a_host(story):
+    host, other = story.host("n3"), story.host("n1")
+    if story.owner_and_others()[0] is not host:
+        other.sh("domus guest migrate web1 n3")
+    since, boot = story.hear(), host.boot_id()
+    host.sh("touch /run/reboot-required")
+    other.sh("domus cluster update n3")
+    host.up(boot)
+    assert story.owner_and_others()[0] is host and story.has_run_since(since)
+    story.await_guard()
+
+
+def test_the_guest_survives_a_host_that_hangs(story):
+    since, (owner, other, _) = story.hear(), story.owner_and_others()
+    expect_no_complaint(owner)
+    owner.start("sleep 2; echo c >/proc/sysrq-trigger")      # its answer has to get out first
+    owner.wait_off(60)
+    assert not story.has_run_since(since)
+    other.sh(f"domus setup --forget {owner.name} --yes")
+
+
+def test_hosts_leave_and_are_purged(story):
+    def purge(host: Host) -> None:
+        host.sh("dpkg --remove domus-agent && test -e /var/lib/domus/left-*/ledger.db")
+        host.sh("echo 'domus-agent domus-agent/purge-state boolean true' | debconf-set-selections; apt-get purge -y domus-agent domus")
+        left = "find /etc /usr/bin /usr/sbin /lib/systemd /var/lib -path '*domus*' ! -name '0-domus-*' ! -name domus.list; grep domus /etc/fstab || :"
+        assert host.sh(left) == ""
+        expect_no_complaint(host)
+
+    since, (owner, other) = story.hear(), story.owner_and_others()
+    assert "guests run on this host: web1" in owner.run("apt-get remove -y domus-agent", PATIENCE_S).err
+    assert "is a member of a cluster" in other.run("dpkg --remove domus-agent", PATIENCE_S).err
+    owner.sh("domus setup --leave --yes")
+    assert story.has_run_since(since)
+    other.sh("domus guest stop web1 --now && domus setup --leave --yes")
+    side_by_side(purge, (owner, other))
+
+
+@pytest.mark.parametrize("suite", debroot.SUITES.values(), ids=debroot.SUITES)
+def test_lintian_of_that_release_has_no_error_and_no_warning(build, suite):
+    debroot.inside(debroot.builder(build, suite), f"{debroot.LINTIAN} *.changes", debroot.repository(build, suite))
