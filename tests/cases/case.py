@@ -41,9 +41,9 @@ def make_image(example: Example, full: bool) -> None:
     """As the examples' page tells a site to."""
     heading(f"The guests' image, from Debian's packages, in a copy of docs/examples/{example.name}")
     example.copy()
-    options = [] if full else ["--small"]
-    shown("", " ".join(("make-image", *options, example.name)))
-    with subprocess.Popen([EXAMPLES / "make-image", *options, example.folder], stdout=subprocess.PIPE, text=True) as recipe:
+    option = "--emulated" if full else "--small"
+    shown("", f"make-image {option} {example.name}")
+    with subprocess.Popen([EXAMPLES / "make-image", option, example.folder], stdout=subprocess.PIPE, text=True) as recipe:
         for line in recipe.stdout:
             say(line.rstrip())
     if recipe.returncode:

@@ -20,6 +20,7 @@ from receipts import Receipt
 
 RETRY_S = 0.1
 KNOCK_S = 0.25
+LATER_TRY_S = 120   # the port was open just before, so the server is only slow
 
 
 class Refused(Exception):
@@ -50,7 +51,7 @@ class Client:
     name = ""
     host, port = "", 0
     pause_s = 0.5           # between two requests
-    limit_s = 15.0          # of one try
+    first_try_s = 15.0      # after so long without an answer it takes the server for crashed
     failures: tuple[type[Exception], ...] = ()      # how its library says that a try has failed
     counted = ""            # how the receipts are checked afterwards; empty if the service promises nothing
     once = True             # False where the protocol allows a second delivery after a crash
@@ -60,6 +61,7 @@ class Client:
         self.example, self.folder = example, folder
         self.address = example.address(self.host)
         self.path = folder / f"{self.name}.receipts"
+        self.limit_s = LATER_TRY_S
 
     def attempt(self, number: int, key: str) -> tuple[str, str]:
         """One try of a request; @key is new for each try. Returns the key and the value that the service now owes."""
@@ -93,6 +95,7 @@ class Client:
         """Tries until the service acknowledges."""
         start, tries = time.monotonic(), 1
         while True:
+            self.limit_s = self.first_try_s if tries == 1 else LATER_TRY_S
             try:
                 owed = self.attempt(number, f"{self.name}-{number}-{tries}")
                 return Receipt(start, time.monotonic(), tries, *owed)

@@ -21,7 +21,7 @@ class Session:
     """One smbclient that stays connected. It shows prompts only when it is interactive, and then never ends by itself."""
 
     def __init__(self, client: Client, person: str) -> None:
-        self.limit_s = client.limit_s
+        self.client = client
         own = [f"--option={name} directory={client.folder}" for name in ("cache", "state", "lock")]
         self.process = subprocess.Popen(
             ["setpriv", "--pdeathsig", "KILL", "smbclient", f"//{client.address}/shared", "--port=445", f"--user={person}",
@@ -34,7 +34,7 @@ class Session:
         """All that it says up to its next prompt."""
         said = b""
         while not said.endswith(PROMPT):
-            more = select.select([self.process.stdout], [], [], self.limit_s)[0] and self.process.stdout.read(65536)
+            more = select.select([self.process.stdout], [], [], self.client.limit_s)[0] and self.process.stdout.read(65536)
             if not more:
                 raise Refused(f"smbclient is silent after {said!r}")
             said += more
@@ -45,7 +45,7 @@ class Session:
         if not self.greeted:
             self.greeted = bool(self.listen())
         self.process.stdin.write(f"{command}\n".encode())
-        said = self.listen()
+        said = self.listen().partition("\n")[2]     # after the echo of the command
         if "NT_STATUS_" in (said.replace(f"NT_STATUS_{status}", "") if status else said):
             raise Refused(f"{command}: {said}")
         return said
@@ -93,7 +93,6 @@ class SmbFiles(Desk):
         return key, self.put(key, SMB_SIZE)
 
     def find(self, keys: list[str]) -> Iterable[tuple[str, str]]:
-        self.limit_s = 300
         self.hang_up()
         with tempfile.TemporaryDirectory(dir=self.folder) as place:
             for command in (f"lcd {place}", "prompt", f"mget {self.name}-*"):
@@ -142,6 +141,7 @@ class NfsFiles(Client):
     name = "nfs"
     host, port = "files1", 2049
     pause_s = 1
+    first_try_s = 6     # less than any recovery: nfs-cp would not tell of a COMMIT that the rebooted server refuses
     counted = "files of 3 KiB, read back"
 
     def url(self, name: str) -> str:

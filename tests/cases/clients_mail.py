@@ -22,12 +22,15 @@ class Reader(Client):
         if not self.imap:
             self.imap = imaplib.IMAP4_SSL(self.address, timeout=self.limit_s)
             self.imap.login("anna", self.example.password("anna"))
+        self.imap.sock.settimeout(self.limit_s)
         return self.imap
 
     def fetch(self, which: str) -> list[tuple[str, str]]:
         """The subject and the body's digest of some mails."""
         status, count = self.mailbox().select()
-        if status == "OK" and count == [b"0"]:
+        if status != "OK":
+            raise Refused(f"SELECT: {count}")
+        if count == [b"0"]:
             return []
         status, parts = self.mailbox().fetch(which, "(BODY.PEEK[])")
         if status != "OK":
@@ -68,7 +71,6 @@ class Mails(Reader):
         return key, digest(body)
 
     def find(self, keys: list[str]) -> Iterable[tuple[str, str]]:
-        self.limit_s = 300
         return self.fetch("1:*")
 
     def spoil(self, key: str) -> None:

@@ -30,7 +30,7 @@ class Customer(Client):
 class Pages(Customer):
     """It needs a web server, but no database. Its receipts name the server."""
     name = "pages"
-    pause_s, limit_s = 0.1, 2
+    pause_s, first_try_s = 0.1, 2
 
     def attempt(self, number: int, key: str) -> tuple[str, str]:
         return key, self.ask("GET", "/")[0]
@@ -39,7 +39,7 @@ class Pages(Customer):
 class Orders(Customer):
     """All tries of an order have one reference. The receipt holds the number that the shop has answered with."""
     name = "orders"
-    pause_s, limit_s = 0.05, 6
+    pause_s, first_try_s = 0.05, 6
     counted = "rows in PostgreSQL, with the receipt's number and item"
     spoiled = "one order is deleted"
     items = os.urandom(4).hex()

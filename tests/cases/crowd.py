@@ -13,6 +13,7 @@ import sys
 import threading
 import time
 import traceback
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).parents[1] / "lab"))
@@ -86,7 +87,9 @@ def main(case: str, name: str, verb: str) -> None:
     if verb == "work":
         work(clients)
     else:
-        print(json.dumps({client.name: count(client) for client in clients if client.counted}))
+        counted = [client for client in clients if client.counted]
+        with ThreadPoolExecutor() as pool:
+            print(json.dumps({client.name: result for client, result in zip(counted, pool.map(count, counted))}))
 
 
 if __name__ == "__main__":

@@ -51,6 +51,7 @@ def for_the_lab(exported: Exported) -> ET.Element:
     devices.append(ET.fromstring("<rng model='virtio'><backend model='random'>/dev/urandom</backend></rng>"))
     ET.SubElement(devices, "controller", type="usb", model="none")
     ET.SubElement(devices.find("interface"), "rom", enabled="no")
+    ET.indent(domain)       # VirtualDomain finds the name only on a line of its own
     return domain
 
 
