@@ -128,6 +128,8 @@ static int choose_pool(struct install *in)
 	struct reply r;
 	int ret = cli_call(in->cli, METHOD_POOL_LIST, NULL, &r);
 
+	if (ret == 0)
+		cli_warn_old(in->cli, &r);
 	in->pools = json_deep_copy(r.result);
 	reply_clear(&r);
 	if (!cli_flag(in->cli, OPT_POOL) && json_array_size(in->pools) == 1)
