@@ -76,7 +76,7 @@ TTL  = token + 2 x consensus + a qdevice's sync_timeout
 wait = 1.1 x TTL + the watchdog's 4 s + 0.5 s
 ```
 
-Each node takes these from its running corosync, and follows changes within 30 seconds. The wait begins when the others have a ring without the node, about 2.2 token times after the loss.
+Each node takes these from its running corosync, and follows changes within 30 seconds. The wait begins when the others go on without the node's agent: after a host's crash, that takes about 2.2 token times.
 *domus guard status*, *node show*, *check* and *plan fail* show the wait and its parts. These lines in the section totem of corosync.conf give three nodes a wait of 7.9 s:
 
 ```
