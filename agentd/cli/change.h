@@ -41,6 +41,8 @@ json_t *machine_lines_json(const struct buf *lines);
 int clone_identity(struct change *c, const char *name);
 /* Gives c->spec copies of its volumes, as --thin and --snapshot say. */
 int clone_volumes(struct change *c);
+/* A new string: "web1-data" of web1 becomes "web2-data" of web2, and so does "data". */
+json_t *clone_volume_name(const char *original, const char *clone, const char *volume);
 /* Refuses a name that a guest has. */
 int clone_check_new(struct cli *cli, const char *name);
 

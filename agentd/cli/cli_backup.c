@@ -5,7 +5,9 @@
 #include "made.h"
 #include "show.h"
 
+#include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #define TIMEOUT_S (7 * 24 * 3600)
 
@@ -132,6 +134,11 @@ static int change_schedule(struct cli *cli, const json_t *old)
 					 cli->args[i]);
 	if (!cli_int(params, "daily") && !cli_int(params, "weekly") && !cli_int(params, "monthly"))
 		return cli_error(cli, EXIT_USAGE, "backup schedule: " BACKUP_SCHEDULE_HINT);
+	if (cli_flag(cli, OPT_TO) && access(cli->options[OPT_TO], F_OK) < 0 && errno == ENOENT)
+		cli_error(
+			cli, 0,
+			"this node has no folder %s: backups fail while the guest's node lacks it",
+			cli->options[OPT_TO]);
 	buf_str(&done, "the schedule is ");
 	backup_schedule_out(params, &done);
 	buf_str(&done, "; a backup is due now");

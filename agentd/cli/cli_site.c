@@ -106,7 +106,9 @@ static int apply(struct cli *cli, site_changes *changes)
 	snprintf(text, sizeof(text), "made %zu of %zu change%s", count(changes).done, t.changes,
 		 plural(t.changes));
 	if (ret)
-		return cli_error(cli, ret, "apply: %s; the same command goes on from there", text);
+		return cli_error(
+			cli, ret,
+			"apply: %s; mend the cause, and the same command goes on from there", text);
 	say(cli, text);
 	say(cli, "\n");
 	return 0;

@@ -23,7 +23,8 @@ json_t *definition_next(const json_t *guest)
 	return json_is_object(next) ? next : json_object_get(guest, "spec");
 }
 
-static int make_volume(struct cli *cli, const struct spec_disk *state, made_volumes *made)
+static int make_volume(struct cli *cli, const struct spec_disk *state, bool named,
+		       made_volumes *made)
 {
 	json_auto_t *there = NULL;
 	struct volume_name v;
@@ -34,7 +35,7 @@ static int make_volume(struct cli *cli, const struct spec_disk *state, made_volu
 	STRCPY(v.pool, state->pool);
 	STRCPY(v.name, state->volume);
 	ret = volume_fetch(cli, &v, &there);
-	if (there && !*cli_str(there, "guest"))
+	if (there && !named && !*cli_str(there, "guest"))
 		cli_error(cli, 0,
 			  "the volume %s/%s is there already, and is used as it is: for fresh "
 			  "state delete it first",
@@ -66,8 +67,8 @@ int definition_make_state(struct cli *cli, const struct guest_spec *spec, made_v
 	}
 	reply_clear(&r);
 	spec_inherit(whole, runs, next);
-	return make_volume(cli, &whole->uefi_vars, made)
-		       ?: make_volume(cli, &whole->tpm_state, made);
+	return make_volume(cli, &whole->uefi_vars, spec->uefi_vars.volume[0], made)
+		       ?: make_volume(cli, &whole->tpm_state, spec->tpm_state.volume[0], made);
 }
 
 int definition_order(struct cli *cli, enum method method, json_t *given, struct reply *ret)

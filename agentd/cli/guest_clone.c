@@ -5,14 +5,13 @@
 
 #include <string.h>
 
-/* "web1-data" of web1 becomes "web2-data", and so does "data". */
-static json_t *name_of_copy(const struct change *c, const char *volume)
+json_t *clone_volume_name(const char *original, const char *clone, const char *volume)
 {
-	size_t len = strlen(c->name);
+	size_t len = strlen(original);
 
-	if (!strncmp(volume, c->name, len) && strchr("-_.", volume[len]))
-		return json_sprintf("%s%s", cli_str(c->spec, "name"), volume + len);
-	return json_sprintf("%s-%s", cli_str(c->spec, "name"), volume);
+	if (!strncmp(volume, original, len) && strchr("-_.", volume[len]))
+		return json_sprintf("%s%s", clone, volume + len);
+	return json_sprintf("%s-%s", clone, volume);
 }
 
 /* Volumes that guests can share, such as ISOs, are not copied. */
@@ -30,7 +29,8 @@ static int copy_volume(struct change *c, json_t *drive, bool thin)
 	ret = volume_fetch(c->cli, &v, &source);
 	if (ret || cli_bool(source, "shared"))
 		return ret;
-	json_object_set_new(drive, "volume", name_of_copy(c, v.name));
+	json_object_set_new(drive, "volume",
+			    clone_volume_name(c->name, cli_str(c->spec, "name"), v.name));
 	return made_add(c->cli, &c->made, METHOD_VOLUME_CLONE,
 			json_pack("{s:s, s:s, s:s, s:s*, s:b, s:b}", "pool", v.pool, "name",
 				  cli_str(drive, "volume"), "from", v.name, "snapshot", snapshot,

@@ -94,7 +94,8 @@ static void show(struct cli *cli, const struct reply *r)
 	facts_show(cli, json_object_get(g, "facts"));
 	show_line(cli, "uuid", cli_str(g, "uuid"));
 	if (origin)
-		show_linef(cli, "template", "%s@%" PRId64, cli_str(origin, "name"), cli_int(origin, "version"));
+		show_linef(cli, "template", "%s@%" PRId64 "%s", cli_str(origin, "name"), cli_int(origin, "version"),
+			   cli_bool(origin, "deleted") ? " (deleted since)" : "");
 	machine_show(cli, g);
 	show_volumes(cli, json_object_get(g, "volumes"));
 	backup_show_state(cli, json_object_get(g, "backups"));

@@ -9,7 +9,7 @@ domus-site - a cluster's whole wish in a folder, for domus apply and domus diff
 *domus apply* _FOLDER_ compares the cluster with the folder, shows the changes, and makes them. *domus diff* _FOLDER_ only shows them. The folder lies on the node that runs the command, and can hold:
 
 _NAME_.json
-	A guest's definition, as in *domus-guest*(5). *domus guest export* prints one. A key that the file leaves out returns to its default; the uuid and the places of devices stay.
+	The definition of the guest _NAME_, as in *domus-guest*(5). A key that the file leaves out returns to its default; the uuid and the places of devices stay.
 
 *rules*
 	All rules, as in *domus-rules*(5). They replace those in force. Without this file the rules stay.
@@ -17,7 +17,7 @@ _NAME_.json
 *site*
 	Statements about everything else.
 
-Other files and subfolders are not read. _/usr/share/doc/domus/examples_ has two whole sites.
+Other files and subfolders are not read. _/usr/share/doc/domus/examples_ has two whole sites. For a guest that exists, *domus guest export* prints the file; add a line *volume* for each disk, so that an empty cluster can follow the folder too.
 
 ```
 pool default /srv/domus
@@ -45,15 +45,15 @@ A statement has one line, and a backslash at the end continues it. Words are as 
 	A missing volume is made, and a smaller one grows. Without a source it is empty, and takes *--format*, *--sparse* and *--shared*. The sources are *--image* _FILE_|_URL_ [*--sha256* _SUM_], *--from* _VOLUME_ [*--thin*], and *--adopt*. A source counts only while the volume is missing: a new image replaces no disk.
 
 *guest* _NAME_ [*running*|*stopped*|*absent*] [_KEY_=_VALUE_...] [*--template* _TEMPLATE_[@_VERSION_] [*--thin*]]
-	Whether the guest runs; without that word it stays as it is, and a new guest stays stopped. *absent* stops and undefines it, and keeps its volumes.
+	Whether the guest runs; without that word it stays as it is, and a new guest stays stopped. *absent* stops and undefines it, and keeps its volumes; its file and its other lines may stay.
 
-	The keys are those of *domus-guest*(5). They go over the guest's file, or without a file over its present definition. With *--template* a missing guest becomes an instance: see *domus-template*(7).
+	The keys are those of *domus-guest*(5). They go over the guest's file, or without a file over its present definition. With *--template* a missing guest becomes an instance, and has no file: see *domus-template*(7).
 
 *fact* _GUEST_ _NAME_=_VALUE_..., *node* _NODE_ _NAME_=_VALUE_...
 	Facts for rules. _NAME_= takes one away.
 
 *backup* _GUEST_ _KEY_=_VALUE_... *--to* _PLACE_, *backup* _GUEST_ *off*
-	As *domus backup schedule*.
+	As *domus backup schedule*. A key that the line does not name stays as it is, and gets the mark \*: a lower count deletes backups.
 
 *fence* _NODE_ _AGENT_|*none* [_KEY_=_VALUE_|_KEY_=@_FILE_]... [*--power-on*] [*--force*]
 	As *domus fence set*. Further devices and *fence tune* have no statement.
@@ -83,13 +83,13 @@ Apply restarts no guest. A running guest takes a new definition as with *domus g
 
 Guests start and stop in the sequence that the rules *order* ask for. Apply returns when they run. It waits up to 30 minutes while a guest is not yet ready.
 
-Apply reads the whole folder before its first change, but is no transaction. It stops at the first change that fails, and the same command goes on from there. On a terminal it asks first, unless *--yes* or *--json* is given. *--dry-run* stops before the question.
+Apply checks the whole folder before its first change, but is no transaction. Only the change itself shows whether a guest has room, a fence device answers, or an alert's parameters are right. Apply stops at the first change that fails, or at Ctrl-C, and the same command goes on from there. On a terminal it asks first, unless *--yes* or *--json* is given. *--dry-run* stops before the question.
 
 # EXIT STATUS
 
-*diff*: 0 if nothing differs, and 1 for any mark but ?. *apply*: 0 when its changes are made, 4 for the mark !, or else the status of the change that failed. For both, 2 means an error in a file, and 5 that this node has no majority.
+*diff*: 0 if nothing differs, and 1 for any mark but ?. *apply*: 0 when its changes are made, 4 for the mark ! and for a no, or else the status of the change that failed. For both, 2 means an error in a file, and 5 that this node has no majority.
 
-With *--json* the result is {changes: [{action, kind, name, details, done}]}. The action is add, change, remove, differs, obstacle or other, in the order of the marks.
+With *--json* the key *result* holds {changes: [{action, kind, name, details, done}]}. The action is add, change, remove, differs, obstacle or other, in the order of the marks.
 
 # SEE ALSO
 

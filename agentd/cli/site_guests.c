@@ -49,10 +49,6 @@ static int check(struct statement *s)
 	if (*state_of(s) && !wants(s, "running") && !wants(s, "stopped") && !wants(s, "absent"))
 		return cli_error(cli, EXIT_USAGE, "%s: write running, stopped, absent or KEY=VALUE",
 				 state_of(s));
-	if (s->file && wants(s, "absent"))
-		return cli_error(cli, EXIT_USAGE,
-				 "%s is to be absent, but %s defines it: delete one", name_of(s),
-				 s->file);
 	if (s->file && cli_flag(cli, OPT_TEMPLATE))
 		return cli_error(cli, EXIT_USAGE,
 				 "%s gets its definition from the template, and from %s too: "
@@ -78,6 +74,15 @@ int site_plan_fetch(struct site_plan *p, struct statement *s)
 
 /* ---- whether they run ---- */
 
+static const char *shown_state(const json_t *g)
+{
+	if (!g)
+		return "stopped";
+	if (!strcmp(cli_str(g, "state"), "stopped") && strcmp(cli_str(g, "desired"), "stopped"))
+		return "waiting";
+	return cli_str(g, "state");
+}
+
 int site_plan_stop(struct site_plan *p, struct statement *s)
 {
 	const json_t *g = guest_of(p, s);
@@ -86,7 +91,7 @@ int site_plan_stop(struct site_plan *p, struct statement *s)
 	if (!g || (!wants(s, "stopped") && !wants(s, "absent")) ||
 	    (!strcmp(cli_str(g, "desired"), "stopped") && !*cli_str(g, "node")))
 		return 0;
-	c = site_add(p, SITE_CHANGE, "guest", name_of(s), "%s -> stopped", cli_str(g, "state"));
+	c = site_add(p, SITE_CHANGE, "guest", name_of(s), "%s -> stopped", shown_state(g));
 	site_say(c, "guest", "stop", name_of(s), NULL);
 	c->joins = true;
 	return 0;
@@ -105,18 +110,18 @@ int site_plan_undefine(struct site_plan *p, struct statement *s)
 	return 0;
 }
 
+/* A guest that is wanted, and does not run yet, is ordered again: apply then waits for it. */
 int site_plan_start(struct site_plan *p, struct statement *s)
 {
 	const json_t *g = guest_of(p, s);
-	const char *state = g ? cli_str(g, "state") : "stopped";
-	bool waits = !strcmp(state, "stopped") || !strcmp(state, "recovering") ||
-		     !strcmp(state, "lost") || !strcmp(state, "io-error");
+	const char *state = shown_state(g);
 	struct site_change *c;
 
 	if (!wants(s, "running"))
 		return 0;
-	if (!strcmp(cli_str(g, "desired"), "running") && strcmp(state, "held")) {
-		if (waits)
+	if (!strcmp(cli_str(g, "desired"), "running") && *cli_str(g, "node") &&
+	    strcmp(state, "starting")) {
+		if (strcmp(state, "running") && strcmp(state, "migrating"))
 			site_add(p, SITE_DIFFERS, "guest", name_of(s),
 				 "it is to run, but is %s: see: domus why %s", state, name_of(s));
 		return 0;
@@ -186,34 +191,82 @@ static int settle(struct statement *s, json_t *json, struct guest_spec **ret_spe
 	return 0;
 }
 
-/* The command line makes the volumes for UEFI variables and a TPM's state by itself. */
-static void need_volumes(struct site_plan *p, const struct guest_spec *spec)
+static bool is_owner(const struct site_plan *p, const char *guest, const struct spec_disk *d)
 {
-	const struct spec_disk *d;
+	const struct statement *s = site_find(p->site, "guest", guest);
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
 
-	for (size_t i = 0; (d = spec_volume(spec, i)); i++) {
-		struct volume_name v;
+	if (s && wants(s, "absent"))
+		return false;
+	return !s || !s->definition || definition_parse(s->definition, &spec, NULL) < 0 ||
+	       spec_drive_with(spec, d->pool, d->volume);
+}
 
-		STRCPY(v.pool, d->pool);
-		STRCPY(v.name, d->volume);
-		if (d != &spec->uefi_vars && d != &spec->tpm_state && !volume_find(p->volumes, &v))
-			site_add(
-				p, SITE_OBSTACLE, "guest", spec->name,
-				"there is no volume %s/%s: add to the file site: volume %s/%s SIZE",
-				v.pool, v.name, v.pool, v.name);
+/* The volume is the guest's in p->volumes from here on. */
+static void claim_volume(struct site_plan *p, const struct guest_spec *spec,
+			 const struct spec_disk *d)
+{
+	struct volume_name v;
+	const char *owner;
+	json_t *volume;
+
+	STRCPY(v.pool, d->pool);
+	STRCPY(v.name, d->volume);
+	volume = (json_t *)volume_find(p->volumes, &v);
+	owner = cli_str(volume, "guest");
+	/* The command line makes these two by itself. */
+	if (!volume && d != &spec->uefi_vars && d != &spec->tpm_state)
+		site_add(p, SITE_OBSTACLE, "guest", spec->name,
+			 "there is no volume %s/%s: add to the file site: volume %s/%s SIZE",
+			 v.pool, v.name, v.pool, v.name);
+	if (!volume || cli_bool(volume, "shared"))
+		return;
+	if (cli_int(volume, "templates") ||
+	    (*owner && strcmp(owner, spec->name) && is_owner(p, owner, d)))
+		site_add(p, SITE_OBSTACLE, "guest", spec->name,
+			 "the volume %s/%s belongs to %s: give %s one of its own", v.pool, v.name,
+			 *owner ? owner : "a template", spec->name);
+	else
+		json_object_set_new(volume, "guest", json_string(spec->name));
+}
+
+static void claim_volumes(struct site_plan *p, const struct guest_spec *spec)
+{
+	for (size_t i = 0; spec_volume(spec, i); i++)
+		claim_volume(p, spec, spec_volume(spec, i));
+}
+
+/* A copied file may still hold its original's uuid. */
+static void claim_uuid(struct site_plan *p, const struct statement *s)
+{
+	const char *uuid = cli_str(s->definition, "uuid");
+
+	for (size_t i = 0; *uuid && i < p->site->statements.n; i++) {
+		const struct statement *other = p->site->statements.v[i];
+
+		if (other != s && !strcmp(other->kind, "guest") && !wants(other, "absent") &&
+		    !strcasecmp(uuid, cli_str(guest_of(p, other) ?: other->definition, "uuid")))
+			site_add(p, SITE_OBSTACLE, "guest", name_of(s),
+				 "it has the uuid of %s: take \"uuid\" and each \"mac\" out of %s",
+				 name_of(other), s->file);
 	}
 }
 
-/* The rules may name it. */
+/* The rules are judged by it. */
 static void foresee(struct site_plan *p, const struct guest_spec *spec)
 {
-	struct guest *g = mem_new(struct guest);
+	struct guest *g = model_guest(p->model, spec->name);
 
-	STRCPY(g->name, spec->name);
+	if (g) {
+		lookup_remove_guest(p->model, g);
+	} else {
+		g = mem_new(struct guest);
+		STRCPY(g->name, spec->name);
+		map_put(p->model->guests, g->name, g);
+	}
 	g->memory_mib = spec_memory_max(spec);
 	g->vcpus = spec->vcpus;
 	g->guest_agent = spec->guest_agent;
-	map_put(p->model->guests, g->name, g);
 	lookup_add_guest(p->model, g);
 }
 
@@ -225,12 +278,35 @@ static int define(struct site_plan *p, struct statement *s)
 
 	if (ret)
 		return ret;
-	need_volumes(p, spec);
+	claim_uuid(p, s);
+	claim_volumes(p, spec);
 	c = site_add(p, SITE_ADD, "guest", spec->name, "from %s", s->file);
 	site_say(c, "guest", "define", "-", NULL);
 	c->input = json_dumps(s->definition, JSON_COMPACT);
 	foresee(p, spec);
 	return 0;
+}
+
+/* An earlier guest of this name may have left its volumes. */
+static void check_copies(struct site_plan *p, const json_t *version, const char *name)
+{
+	json_t *used;
+	size_t i;
+
+	json_array_foreach(json_object_get(version, "volumes"), i, used) {
+		json_auto_t *copy =
+			clone_volume_name(cli_str(json_object_get(version, "spec"), "name"), name,
+					  cli_str(used, "name"));
+		struct volume_name v = { 0 };
+
+		STRCPY(v.pool, cli_str(used, "pool"));
+		STRCPY(v.name, json_string_value(copy));
+		if (!cli_bool(used, "shared") && volume_find(p->volumes, &v))
+			site_add(p, SITE_OBSTACLE, "guest", name,
+				 "its disk would be %s/%s, which is there already: delete or "
+				 "rename that volume",
+				 v.pool, v.name);
+	}
 }
 
 static int instantiate(struct site_plan *p, struct statement *s)
@@ -251,6 +327,7 @@ static int instantiate(struct site_plan *p, struct statement *s)
 	ret = settle(s, json, &spec);
 	if (ret)
 		return ret;
+	check_copies(p, t.version, spec->name);
 	c = site_add(p, SITE_ADD, "guest", spec->name, "an instance of %s", t.title);
 	site_say(c, "template", "instance", t.title, spec->name, NULL);
 	site_pass(c, s, first_setting(s), OPT(THIN));
@@ -323,7 +400,8 @@ static int edit(struct site_plan *p, struct statement *s, const json_t *g)
 			 cli_str(g, "uuid"));
 		return 0;
 	}
-	need_volumes(p, spec);
+	claim_volumes(p, spec);
+	foresee(p, spec);
 	diff(g, spec, &lines);
 	if (!lines.len) {
 		name_pending(p, s, g);

@@ -97,6 +97,16 @@ static void take_rules(struct model *m, const struct buf *text)
 	model_take_rules(m);
 }
 
+/* Whether the rules that gave @exit_code can be read, at least. */
+static bool is_well_written(const struct buf *text, int exit_code)
+{
+	_cleanup_(problems_free) struct problems problems = { 0 };
+	_cleanup_(rules_freep) struct rules *rules = NULL;
+
+	return exit_code == EXIT_REFUSED ||
+	       (rules_parse(buf_cstr(text), text->len, &problems, &rules) == 0 && rules->v.n);
+}
+
 /* They are judged for the guests and facts that the folder brings. */
 static int plan_rules(struct site_plan *p)
 {
@@ -108,8 +118,13 @@ static int plan_rules(struct site_plan *p)
 	if (!p->site->rules)
 		return 0;
 	ret = plan_read_policy(p->cli, p->site->rules, p->model, POLICY_APPLIED, &text);
-	if (ret)
+	if (ret && !is_well_written(&text, ret))
 		return ret;
+	if (ret) {
+		site_add(p, SITE_OBSTACLE, "rules", "",
+			 "they do not fit this cluster: see the errors above");
+		return 0;
+	}
 	diff = plan_policy_diff(p->model, &text);
 	add_rules(&lines, diff, "removed", '-');
 	add_rules(&lines, diff, "added", '+');

@@ -228,7 +228,13 @@ static int read_definition(struct cli *cli, struct site *site, const char *path)
 	if (ret)
 		return ret;
 	if (spec_parse(buf_cstr(&text), text.len, &spec, &err) < 0)
-		return cli_error(cli, EXIT_USAGE, "%s: %s", path, err.text);
+		return cli_error(cli, EXIT_USAGE, "%s: %s (each .json here defines a guest)", path,
+				 err.text);
+	if (strlen(basename(path)) != strlen(spec->name) + strlen(".json") ||
+	    strncasecmp(basename(path), spec->name, strlen(spec->name)))
+		return cli_error(cli, EXIT_USAGE,
+				 "%s defines %s: correct its \"name\", or call the file %s.json",
+				 path, spec->name, spec->name);
 	s = site_find(site, "guest", spec->name);
 	if (s && s->file)
 		return cli_error(cli, EXIT_USAGE, "%s and %s both define %s: change a \"name\"",
@@ -287,7 +293,8 @@ int site_read(struct cli *cli, struct site *site)
 
 	if (n < 0)
 		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", cli->noun, cli->args[0],
-				 strerror(errno));
+				 errno == ENOTDIR ? "it is a file: name the folder that holds it"
+						  : strerror(errno));
 	site->folder = cli->args[0];
 	for (int i = 0; i < n; i++)
 		if (!strcmp(entries[i]->d_name, "site")) {

@@ -8,6 +8,7 @@
 #include "hypervisor/spec.h"
 #include "policy/fact.h"
 
+#include <errno.h>
 #include <unistd.h>
 
 /* Sets or unsets one NAME=VALUE in @have, and appends a line if that is a change. */
@@ -58,6 +59,10 @@ static int compare_facts(struct site_plan *p, struct statement *s, facts *have, 
 
 static int lacks(struct site_plan *p, const struct statement *s, const char *what)
 {
+	const struct statement *guest = site_find(p->site, "guest", s->cli.args[0]);
+
+	if (!strcmp(what, "guest") && guest) /* it is to be absent, or has an obstacle already */
+		return 0;
 	site_add(p, SITE_OBSTACLE, s->kind, s->cli.args[0],
 		 "there is no %s of this name: correct %s", what, s->place);
 	return 0;
@@ -215,6 +220,21 @@ static int read_schedule(struct statement *s, json_t *b)
 	return json_object_set_new(b, "place", json_string(place));
 }
 
+/* A count that fell to zero unasked would delete backups, so a person has to decide. */
+static void name_unnamed(struct site_plan *p, struct statement *s, const struct buf *wanted)
+{
+	_cleanup_(buf_free) struct buf named = { 0 };
+	json_auto_t *alone = json_object();
+
+	for (int i = 1; i < s->cli.n_args; i++)
+		backup_take_setting(s->cli.args[i], alone);
+	json_object_set_new(alone, "place", json_string(s->cli.options[OPT_TO] ?: ""));
+	say_schedule(alone, &named);
+	if (strcmp(named.data, wanted->data))
+		site_add(p, SITE_DIFFERS, "backup", s->cli.args[0],
+			 "it is %s, and keeps what %s does not name", wanted->data, s->place);
+}
+
 int site_plan_backup(struct site_plan *p, struct statement *s)
 {
 	_cleanup_(buf_free) struct buf has = { 0 }, wanted = { 0 };
@@ -232,8 +252,15 @@ int site_plan_backup(struct site_plan *p, struct statement *s)
 	say_schedule(b, &has);
 	ret = read_schedule(s, b);
 	say_schedule(b, &wanted);
+	if (ret == 0)
+		name_unnamed(p, s, &wanted);
 	if (ret || !strcmp(has.data, wanted.data))
 		return ret;
+	if (cli_flag(&s->cli, OPT_TO) && access(s->cli.options[OPT_TO], F_OK) < 0 &&
+	    errno == ENOENT)
+		site_add(p, SITE_OBSTACLE, "backup", name,
+			 "this node has no folder %s: make or mount it on each node",
+			 s->cli.options[OPT_TO]);
 	c = site_add(p, SITE_CHANGE, "backup", name, "%s -> %s", has.data, wanted.data);
 	site_say(c, "backup", "schedule", NULL);
 	site_pass(c, s, 0, OPT(TO));

@@ -7,6 +7,7 @@
 #include "text.h"
 
 #include <errno.h>
+#include <fnmatch.h>
 #include <unistd.h>
 
 static bool same_place(const char *a, const char *b)
@@ -26,6 +27,9 @@ int site_plan_pool(struct site_plan *p, struct statement *s)
 	if (ret)
 		return ret;
 	backend = backend ?: "dir";
+	if (!pool && !strcmp(backend, "dir") && access(path, F_OK) < 0 && errno == ENOENT)
+		site_add(p, SITE_OBSTACLE, "pool", name,
+			 "this node has no folder %s: make or mount it on each node", path);
 	if (!pool) {
 		c = site_add(p, SITE_ADD, "pool", name, "%s %s", backend, path);
 		site_say(c, "pool", "create", NULL);
@@ -77,9 +81,10 @@ static int read_wish(struct cli *cli, struct wish *w)
 	if (ret)
 		return ret;
 	snprintf(w->name, sizeof(w->name), "%s/%s", w->v.pool, w->v.name);
-	if (cli->n_args > 1 && (text_parse_bytes(cli->args[1], &w->size) < 0 || !w->size))
-		return cli_error(cli, EXIT_USAGE, "%s is no size, such as 512M or 10G",
-				 cli->args[1]);
+	if (cli->n_args > 1 &&
+	    (text_parse_bytes(cli->args[1], &w->size) < 0 || !w->size || w->size % 4096))
+		return cli_error(cli, EXIT_USAGE,
+				 "%s is no size for a disk: write it as 512M or 10G", cli->args[1]);
 	return 0;
 }
 
@@ -91,8 +96,8 @@ static void import(struct site_plan *p, struct statement *s, const struct wish *
 	struct site_change *c;
 
 	if (!url_is(image) && access(image, F_OK) < 0 && errno == ENOENT) {
-		site_add(p, SITE_OBSTACLE, "volume", w->name, "its image %s is not on this node",
-			 image);
+		site_add(p, SITE_OBSTACLE, "volume", w->name,
+			 "its image %s is not on this node: make it, or copy it here", image);
 		return;
 	}
 	/* The address may hold a token. */
@@ -140,6 +145,17 @@ static void make(struct site_plan *p, struct statement *s, const struct wish *w)
 	site_pass(c, s, adopts ? s->cli.n_args : 1, OPT(FORMAT) | OPT(SPARSE) | OPT(SHARED));
 }
 
+/* Whether several guests may have it: an ISO is for all. */
+static bool is_shared(const struct statement *s)
+{
+	const char *image = s->cli.options[OPT_IMAGE], *format = s->cli.options[OPT_FORMAT];
+
+	if (image)
+		return format ? !strcmp(format, "iso")
+			      : fnmatch("*.iso?([?#]*)", image, FNM_EXTMATCH | FNM_CASEFOLD) == 0;
+	return cli_flag(&s->cli, OPT_SHARED);
+}
+
 static int add(struct site_plan *p, struct statement *s, const struct wish *w)
 {
 	bool has_source = cli_flag(&s->cli, OPT_IMAGE) || cli_flag(&s->cli, OPT_FROM);
@@ -162,7 +178,8 @@ static int add(struct site_plan *p, struct statement *s, const struct wish *w)
 		c->grows_to = w->size;
 		buf_printf(&c->details, "grown to %s\n", s->cli.args[1]);
 	}
-	json_array_append_new(p->volumes, volume_params(&w->v));
+	json_array_append_new(p->volumes, json_pack("{s:s, s:s, s:b}", "pool", w->v.pool, "name",
+						    w->v.name, "shared", is_shared(s)));
 	return 0;
 }
 
@@ -171,17 +188,23 @@ static void compare(struct site_plan *p, struct statement *s, const struct wish 
 {
 	const char *format = s->cli.options[OPT_FORMAT];
 	uint64_t size = (uint64_t)cli_int(volume, "size");
-	_cleanup_(buf_free) struct buf has = { 0 };
+	const json_t *pool = cli_member(p->pools, "name", w->v.pool);
+	/* A volume group rounds up to whole extents. */
+	uint64_t slack = strcmp(cli_str(pool, "backend"), "dir") ? (4 << 20) - 1 : 0;
+	_cleanup_(buf_free) struct buf has = { 0 }, wanted = { 0 };
 
 	text_bytes(&has, size);
-	if (size < w->size)
+	text_bytes(&wanted, w->size);
+	if (size < w->size && cli_int(volume, "templates"))
+		site_add(p, SITE_OBSTACLE, "volume", w->name,
+			 "it belongs to a template, and cannot grow");
+	else if (size < w->size)
 		site_say(site_add(p, SITE_CHANGE, "volume", w->name, "size %s -> %s", has.data,
-				  s->cli.args[1]),
+				  wanted.data),
 			 "volume", "resize", w->name, s->cli.args[1], NULL);
-	/* A volume group rounds up to whole extents. */
-	if (w->size && size > w->size && size - w->size >= 4 << 20)
+	if (w->size && size > w->size + slack)
 		site_add(p, SITE_DIFFERS, "volume", w->name,
-			 "it has %s, not %s, and is never made smaller", has.data, s->cli.args[1]);
+			 "it has %s, not %s, and is never made smaller", has.data, wanted.data);
 	if (format && strcmp(format, "iso") && !cli_flag(&s->cli, OPT_THIN) &&
 	    strcmp(format, cli_str(volume, "format")))
 		site_add(p, SITE_DIFFERS, "volume", w->name, "it is %s, not %s, and stays so",

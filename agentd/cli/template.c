@@ -39,7 +39,10 @@ int template_turn_back(struct cli *cli, struct chosen_template *t)
 			take(t, json_array_get(versions, i - 1));
 			return 0;
 		}
-	return cli_error(cli, EXIT_REFUSED, "there is no version before %s", t->title);
+	return cli_error(
+		cli, EXIT_REFUSED,
+		"there is no version before %s: name one that domus template show %s lists",
+		t->title, cli_str(t->whole, "name"));
 }
 
 int template_choose(struct cli *cli, const char *word, struct chosen_template *t)

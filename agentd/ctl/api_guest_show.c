@@ -100,7 +100,7 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_kv_str(j, "resource", g->resource.name[0] ? g->resource.name : NULL);
 	jsonw_kv_i64(j, "since_us", last ? last->time_us : 0);
 	jsonw_kv_str(j, "state", state);
-	api_origin_json(j, g);
+	api_origin_json(j, m, g);
 	jsonw_kv_u64(j, "vcpus", g->vcpus);
 	api_node_json(j, "wanted_node", m, g->wanted_node);
 	jsonw_kv_bool(j, "wants_move", g->wants_move);

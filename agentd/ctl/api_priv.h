@@ -114,7 +114,7 @@ int api_order_parse(const char *text, struct command_id *ret_id);
 #include "proto/method_list.h"
 #undef METHOD
 /* The key "template", for an instance of one. */
-void api_origin_json(struct jsonw *j, const struct guest *g);
+void api_origin_json(struct jsonw *j, const struct model *m, const struct guest *g);
 /* The key "installation", for a guest that Domus installs or has installed. */
 void api_installation_json(struct jsonw *j, const struct guest *g);
 

@@ -48,12 +48,25 @@ void api_template_delete(void *ctx, struct call *call)
 	api_order(ctx, call, &c);
 }
 
-void api_origin_json(struct jsonw *j, const struct guest *g)
+static bool has_origin(const struct model *m, const struct guest *g)
+{
+	const struct template_version *version;
+	const struct guest_template *t;
+
+	vec_each(t, &m->templates)
+		vec_each(version, &t->versions)
+			if (version->index == g->origin.index)
+				return true;
+	return false;
+}
+
+void api_origin_json(struct jsonw *j, const struct model *m, const struct guest *g)
 {
 	if (!g->origin.name[0])
 		return;
 	jsonw_key(j, "template");
 	jsonw_object(j);
+	jsonw_kv_bool(j, "deleted", !has_origin(m, g));
 	jsonw_kv_str(j, "name", g->origin.name);
 	jsonw_kv_u64(j, "version", g->origin.version);
 	jsonw_object_end(j);

@@ -270,7 +270,7 @@ METHOD(TEMPLATE_DELETE, template_delete, "template.delete", OPERATE,
        "that version, or all; their volumes stay", NEEDS(NAME, name),
        MAY_NUMBER(version, 1, UINT32_MAX))
 METHOD(TEMPLATE_INSTANCE, template_instance, "template.instance", OPERATE,
-       "as guest.define, of a new guest; GUEST then has template:{name, version}",
+       "as guest.define, of a new guest; GUEST then has template:{name, version, deleted}",
        NEEDS(OBJECT_OR_TEXT, spec), NEEDS_AS(NAME, "template", from),
        NEEDS_NUMBER(version, 1, UINT32_MAX))
 

@@ -88,7 +88,7 @@ def test_a_site_comes_and_changes(cluster):
     assert shop.changes("apply", 0) == {
         ("change", "node", "n1"): ["rack r2 -> r1"],
         ("change", "alert", "night"): ["parameters: token"],
-        ("change", "volume", "default/data"): ["size 1 MiB -> 3M"],
+        ("change", "volume", "default/data"): ["size 1 MiB -> 3 MiB"],
         ("change", "guest", "web1"): ["stop_timeout_s 60 -> 1"],
         ("change", "guest", "db1"): ["memory_mib 128 -> 160", "restart_max 3 -> 5"]}
     assert cluster.guest("db1")["epoch"] == db1["epoch"]
@@ -105,12 +105,15 @@ def test_a_site_comes_and_changes(cluster):
 
 def test_what_cannot_be_done_changes_nothing(cluster):
     folder = Folder(cluster, "blocked", site="volume fine 1M\npool default /elsewhere\nvolume a --image nowhere.img\nvolume b --from c\n"
-                                             "volume slow/d 1M\nnode n9 rack=r1\nguest ghost running\n")
+                                             "volume slow/d 1M\nnode n9 rack=r1\nguest ghost running\npool new /srv/nowhere\n"
+                                             "backup first daily=1 --to /srv/nowhere\n", rules="reserve capacity for 3 node failures\n")
+    folder.define("first", 5, volume="fine")
+    folder.define("second", 6, volume="fine")
     folder.define("lame", 3)
     found = folder.changes("apply", REFUSED)
     assert {key[1:] for key in found if key[0] == "obstacle"} == {
         ("pool", "default"), ("volume", "default/a"), ("volume", "default/b"), ("volume", "slow/d"), ("node", "n9"),
-        ("guest", "ghost"), ("guest", "lame")}
+        ("guest", "ghost"), ("guest", "lame"), ("guest", "second"), ("pool", "new"), ("backup", "first"), ("rules", "")}
     assert "fine" not in [volume["name"] for volume in cluster.ask("volume", "list")]
 
 
@@ -126,6 +129,7 @@ def test_what_cannot_be_done_changes_nothing(cluster):
     ("site", "# nothing", "holds no NAME.json"),
     ("site.txt", "guard on", "would not be read"),
     ("a.json", '{"name": "a", "memory": 1}', "a.json"),
+    ("b.json", '{"name": "a", "memory_mib": 64}', "b.json defines a"),
     ("rules", "apart", "rules:1")])
 def test_errors_name_their_place(formed, request, name, text, said):
     folder = Folder(formed, f"bad{request.node.callspec.indices['name']}", **{name: text})
@@ -142,3 +146,15 @@ def test_a_guest_that_does_not_start_is_told(cluster):
     folder.write("site", "guest lost stopped\nbackup lost daily=2 at=03:15 --to /srv\n")
     assert folder.run("apply").returncode == 0
     assert folder.changes("diff", 0) == {} and cluster.guest("lost")["backups"]["minute"] == 195
+    cluster.ask("backup", "schedule", "lost", "weekly=1")
+    assert list(folder.changes("diff", 1)) == [("differs", "backup", "lost")]
+
+
+def test_a_second_apply_waits_again(cluster):
+    folder = Folder(cluster, "stuck", site="volume early 1M\nvolume late 1M\nguest early running\nguest late running\n",
+                    rules="order early stopped then late\n")
+    folder.define("early", 7)
+    folder.define("late", 8)
+    assert folder.run("apply").returncode == REFUSED
+    again = folder.run("apply")
+    assert again.returncode == REFUSED and "~ guest late: waiting -> running" in again.stdout

@@ -30,7 +30,7 @@ def test_versions(cluster):
 
     ask("template", "instance", "web", "a", "vcpus=2")
     ask("template", "rollback", "web")
-    ask("template", "instance", "web", "b")
+    assert cluster.node("n1").exec("domus", "template", "instance", "web", "b").stderr == ""
     ask("template", "instance", "web@2", "c", "--thin")
     guests = [cluster.guest(name) for name in ("a", "b", "c", "base")]
     assert [guest.get("template", {}).get("version") for guest in guests] == [2, 1, 2, None]
@@ -52,6 +52,7 @@ def test_versions(cluster):
     ask("template", "delete", "web@2")
     assert ask("template", "create", "web", "a")["version"] == 3
     ask("template", "delete", "web")
+    assert cluster.guest("a")["template"] == {"name": "web", "version": 2, "deleted": True}
     assert [volume["name"] for volume in ask("volume", "list")] == ["a", "a-uefi", "b", "b-uefi"]
 
 
@@ -66,7 +67,7 @@ def test_a_site_has_instances(cluster):
     cluster.ask("apply", "/srv/shops", timeout=120)
     cluster.numbers["shop1"] = cluster.numbers["origin"]
     cluster.page("shop1")
-    assert (cluster.guest("shop1")["memory_mib"], cluster.guest("shop1")["template"]) == (160, {"name": "shop", "version": 1})
+    assert (cluster.guest("shop1")["memory_mib"], cluster.guest("shop1")["template"]) == (160, {"name": "shop", "version": 1, "deleted": False})
     assert {change["action"] for change in cluster.ask("diff", "/srv/shops")["changes"]} == {"other"}
     site.write_text("guest shop1 --template shop@2\n")
     assert "* guest shop1: it is an instance of shop@1" in cluster.node("n1").exec("domus", "diff", "/srv/shops", check=False).stdout
