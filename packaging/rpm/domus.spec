@@ -61,6 +61,7 @@ fi
 %files
 %license LICENSE
 %doc README.md docs
+%{_datadir}/doc/domus/examples
 %{_bindir}/domus
 %{_bindir}/domus-import
 %{_datadir}/bash-completion/completions/domus
