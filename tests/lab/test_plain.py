@@ -14,7 +14,7 @@ from typing import Iterator
 import pytest
 
 from clusterkit import REFUSED
-from labkit import Lab, Node, domus, guest_spec, wait_for
+from labkit import Lab, Node, domus, get_page, guest_address, guest_spec, wait_for
 
 UNKNOWN_ID = "1:00000000-0000-4000-8000-000000000001:1"
 RULES = "prefer web* on node n1 weight 10\n"
@@ -192,6 +192,7 @@ FIRST_JOBS = (
 def test_first_jobs(plain: Lab, size: int, json_too: bool) -> None:
     """What an operator does in the first days, by hand and by a program."""
     node = plain.nodes[0]
+    wait_for(lambda: get_page(plain, guest_address(1), limit_ms=500).good, 60, "the guest has not booted")
     if job(node, "guest show web1")["node"] == "n2":
         job(node, "guest migrate web1 n1")
     for command in FIRST_JOBS:
