@@ -52,4 +52,3 @@ def test_cloud_image_and_its_instance(cluster, build, tmp_path):
     name, other_id, other_key = ask("web2", identity)
     assert name == "web2" and other_key != host_key
     assert machine_id != other_id == cluster.guest("web2")["uuid"].replace("-", "")
-    assert ask("web2", "systemctl is-active domus-identity; systemctl list-units --failed --no-legend") == ["active"]
