@@ -79,7 +79,7 @@ Apply touches only what the folder names, and deletes no data. So a line that yo
 ?  is only told, such as a guest that the folder does not name
 ```
 
-Apply restarts no guest. A running guest takes a new definition as with *domus guest edit*; what waits for its next start keeps the mark \* until *domus guest reboot*.
+Apply restarts no guest. A running guest takes a new definition as with *domus guest edit*. But if the definition takes a disk away, all of it waits, since the guest may have that disk mounted. What waits for the next start keeps the mark \* until *domus guest reboot*.
 
 Guests start and stop in the sequence that the rules *order* ask for. Apply returns when they run. It waits up to 30 minutes while a guest is not yet ready.
 

@@ -379,6 +379,20 @@ static void diff(const json_t *g, struct guest_spec *wanted, struct buf *out)
 	spec_diff(next, wanted, out);
 }
 
+/* A guest lets go of a disk that it has mounted, and of its root too. */
+static bool takes_a_disk(const json_t *g, const struct guest_spec *wanted)
+{
+	_cleanup_(spec_freep) struct guest_spec *runs = NULL;
+	const struct spec_disk *d;
+
+	if (definition_parse(json_object_get(g, "spec"), &runs, NULL) < 0)
+		return false;
+	vec_each(d, &runs->disks)
+		if (!spec_drive_with(wanted, d->pool, d->volume))
+			return true;
+	return false;
+}
+
 static int edit(struct site_plan *p, struct statement *s, const json_t *g)
 {
 	json_auto_t *json = json_deep_copy(s->definition ?: definition_next(g));
@@ -409,7 +423,8 @@ static int edit(struct site_plan *p, struct statement *s, const json_t *g)
 	}
 	c = site_add(p, SITE_CHANGE, "guest", spec->name, NULL);
 	buf_str(&c->details, lines.data);
-	site_say(c, "guest", "edit", spec->name, "-", NULL);
+	site_say(c, "guest", "edit", spec->name, "-", takes_a_disk(g, spec) ? "--later" : NULL,
+		 NULL);
 	c->input = json_dumps(json, JSON_COMPACT);
 	c->speaks = *cli_str(g, "node") && !wants(s, "stopped");
 	return 0;

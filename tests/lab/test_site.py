@@ -96,10 +96,16 @@ def test_a_site_comes_and_changes(cluster):
     cluster.ask("guest", "reboot", "db1", "--now")
     shop.stays()
 
+    shop.define("db1", 2, memory_mib=160, restart_max=5, disks=[{"volume": "db1"}, {"volume": "more"}])
+    shop.write("site", "volume more 1M\n")
+    (shop.here / "web1.json").unlink()
+    assert shop.run("apply").returncode == 0
+    assert [disk["volume"] for disk in cluster.guest("db1")["spec"]["disks"]] == ["db1", "data"]
+
     cluster.ask("guest", "set", "db1", "stop_timeout_s=1")
     gone = Folder(cluster, "gone", site="guest db1 absent\nguest web1 absent\nalert night absent\nnode n1 rack=\n")
     assert gone.run("apply").returncode == 0
-    assert cluster.ask("guest", "list") == cluster.ask("alert", "list") == [] and len(cluster.ask("volume", "list")) == 4
+    assert cluster.ask("guest", "list") == cluster.ask("alert", "list") == [] and len(cluster.ask("volume", "list")) == 5
     gone.stays()
 
 
