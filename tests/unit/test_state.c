@@ -99,6 +99,7 @@ static void fill_guest(struct model *m)
 	STRCPY(g->move.failed, "no");
 	fill_guest_lists(g);
 	STRCPY(g->cpu, "Haswell-v4");
+	STRCPY(g->origin.name, "web");
 	STRCPY(g->change.failed, "no");
 	g->install = (struct installation){ INSTALL_RUNNING, 1, "p", "disk", "answers" };
 	EMPTY(g->wants);
@@ -205,6 +206,9 @@ static struct model *filled(void)
 	vec_push(&m->fencings, (struct fencing){ "n1", "n2", PROOF_FENCED, 1, 2, 3, "it is lost", "off" });
 	vec_push(&m->events, e);
 	fill_guest(m);
+	vec_push(&m->templates, (struct guest_template){ .name = "web", .current = 1, .last = 2 });
+	vec_push(&m->templates.v->versions,
+		 (struct template_version){ 1, 2, 3, "root", "first", "base", filled_definition(model_guest(m, "web1")) });
 	fill_node(m);
 	fill_storage(m);
 	fill_operation(m);
