@@ -128,8 +128,9 @@ def _story(request, told) -> Iterator[Story]:
 
 
 def expect_no_complaint(host: Host) -> None:
-    """In all boots so far."""
-    assert host.sh("systemctl --failed --no-legend; journalctl -q -g 'apparmor=\"DENIED|ordering\\scycle|lease\\shas run out' || :") == ""
+    """In all boots so far. A lease counts only in this boot, since each shutdown ends it."""
+    assert host.sh("systemctl --failed --no-legend; journalctl -q -g 'apparmor=\"DENIED|ordering\\scycle' || :; "
+                   "journalctl -qb -g 'lease\\shas run out' || :") == ""
 
 
 def test_installing_starts_nothing(story):
@@ -222,7 +223,7 @@ def test_hosts_leave_and_are_purged(story):
         expect_no_complaint(host)
 
     since, (owner, other) = story.hear(), story.owner_and_others()
-    assert "guests run on this host: web1" in owner.run("apt-get remove -y domus-agent", PATIENCE_S).err
+    assert "guests run on this host: web1" in owner.run("apt-get remove -y domus-agent 2>&1", PATIENCE_S).out
     assert "is a member of a cluster" in other.run("dpkg --remove domus-agent", PATIENCE_S).err
     owner.sh("domus setup --leave --yes")
     assert story.has_run_since(since)
