@@ -37,7 +37,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "backup list": ("", set()),
     "template list": ("", set()),
     "template script": ("", set()),
-    "diff": ("/srv/domus", {1}),
+    "diff": ("/srv/site", {1}),
     "volume list": ("", set()),
     "volume show": ("web1", set()),
     "snapshot list": ("web1", set()),
@@ -106,6 +106,8 @@ def plain() -> Iterator[Lab]:
         (lab.folder / "srv/domus/rules").write_text(RULES)
         (lab.folder / "srv/domus/web1.ovf").write_text(OVF)
         (lab.folder / "srv/domus/cib.xml").write_text(CIB.read_text())
+        (lab.folder / "srv/site").mkdir()
+        (lab.folder / "srv/site/site").write_text("guest web1 running\nnode n1 rack=r9\n")
         spec = guest_spec(lab, "web1", 1)
         (lab.folder / "srv/domus/web1.json").write_text(json.dumps(spec))
         wait_for(lambda: domus(lab.nodes[0], "status")["quorate"], 20, "no agent that is in a ring")
