@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A site's guests: their definitions, and whether they run. */
-#include "site_plan.h"
+ * The definitions of a site's guests. */
+#include "site_guest.h"
 
 #include "change.h"
 #include "settings.h"
@@ -9,34 +9,12 @@
 #include "hypervisor/spec_live.h"
 #include "hypervisor/spec_place.h"
 #include "policy/lookup.h"
-#include "policy/rule.h"
 
 #include <stdlib.h>
-
-static const char *name_of(const struct statement *s)
-{
-	return s->cli.args[0];
-}
-
-/* "running", "stopped", "absent", or "" if the statement leaves that open. */
-static const char *state_of(const struct statement *s)
-{
-	return s->cli.n_args > 1 && !strchr(s->cli.args[1], '=') ? s->cli.args[1] : "";
-}
-
-static bool wants(const struct statement *s, const char *state)
-{
-	return !strcmp(state_of(s), state);
-}
 
 static int first_setting(const struct statement *s)
 {
 	return *state_of(s) ? 2 : 1;
-}
-
-static json_t *guest_of(const struct site_plan *p, const struct statement *s)
-{
-	return json_object_get(p->guests, name_of(s));
 }
 
 static int check(struct statement *s)
@@ -72,31 +50,6 @@ int site_plan_fetch(struct site_plan *p, struct statement *s)
 	return ret;
 }
 
-/* ---- whether they run ---- */
-
-static const char *shown_state(const json_t *g)
-{
-	if (!g)
-		return "stopped";
-	if (!strcmp(cli_str(g, "state"), "stopped") && strcmp(cli_str(g, "desired"), "stopped"))
-		return "waiting";
-	return cli_str(g, "state");
-}
-
-int site_plan_stop(struct site_plan *p, struct statement *s)
-{
-	const json_t *g = guest_of(p, s);
-	struct site_change *c;
-
-	if (!g || (!wants(s, "stopped") && !wants(s, "absent")) ||
-	    (!strcmp(cli_str(g, "desired"), "stopped") && !*cli_str(g, "node")))
-		return 0;
-	c = site_add(p, SITE_CHANGE, "guest", name_of(s), "%s -> stopped", shown_state(g));
-	site_say(c, "guest", "stop", name_of(s), NULL);
-	c->joins = true;
-	return 0;
-}
-
 int site_plan_undefine(struct site_plan *p, struct statement *s)
 {
 	struct guest *g = model_guest(p->model, name_of(s));
@@ -109,72 +62,6 @@ int site_plan_undefine(struct site_plan *p, struct statement *s)
 	map_remove(p->model->guests, name_of(s));
 	return 0;
 }
-
-/* A guest that is wanted, and does not run yet, is ordered again: apply then waits for it. */
-int site_plan_start(struct site_plan *p, struct statement *s)
-{
-	const json_t *g = guest_of(p, s);
-	const char *state = shown_state(g);
-	struct site_change *c;
-
-	if (!wants(s, "running"))
-		return 0;
-	if (!strcmp(cli_str(g, "desired"), "running") && *cli_str(g, "node") &&
-	    strcmp(state, "starting")) {
-		if (strcmp(state, "running") && strcmp(state, "migrating"))
-			site_add(p, SITE_DIFFERS, "guest", name_of(s),
-				 "it is to run, but is %s: see: domus why %s", state, name_of(s));
-		return 0;
-	}
-	c = site_add(p, SITE_CHANGE, "guest", name_of(s), "%s -> running", state);
-	site_say(c, "guest", strcmp(state, "paused") ? "start" : "resume", "--no-wait", name_of(s),
-		 NULL);
-	c->starts = true;
-	return 0;
-}
-
-static bool waits_for(const struct model *m, const char *guest, const char *other)
-{
-	const struct guest *g = model_guest(m, guest), *o = model_guest(m, other);
-
-	for (size_t i = 0; g && o && g != o && m->rules && i < m->rules->v.n; i++) {
-		const struct rule *r = &m->rules->v.v[i];
-
-		if (r->kind == RULE_ORDER && set_holds(r->after, g) && set_holds(r->guests, o))
-			return true;
-	}
-	return false;
-}
-
-/* The first change from @first on that no other one has to precede; in a circle, @first. */
-static size_t find_free(const struct site_plan *p, size_t first, bool stops)
-{
-	const struct site_change *v = p->changes->v;
-
-	for (size_t i = first; i < p->changes->n; i++) {
-		bool free = true;
-
-		for (size_t k = first; free && k < p->changes->n; k++)
-			free = !waits_for(p->model, v[stops ? k : i].name, v[stops ? i : k].name);
-		if (free)
-			return i;
-	}
-	return first;
-}
-
-/* A guest that is not yet wanted holds up no other, so the orders themselves need this sequence. */
-void site_plan_sort(struct site_plan *p, size_t first, bool stops)
-{
-	for (struct site_change *v = p->changes->v; first < p->changes->n; first++) {
-		size_t i = find_free(p, first, stops);
-		struct site_change next = v[i];
-
-		memmove(&v[first + 1], &v[first], (i - first) * sizeof(*v));
-		v[first] = next;
-	}
-}
-
-/* ---- definitions ---- */
 
 /* Puts the statement's KEY=VALUE into @json, and reads the whole. */
 static int settle(struct statement *s, json_t *json, struct guest_spec **ret_spec)
@@ -256,6 +143,7 @@ static void claim_uuid(struct site_plan *p, const struct statement *s)
 static void foresee(struct site_plan *p, const struct guest_spec *spec)
 {
 	struct guest *g = model_guest(p->model, spec->name);
+	const struct spec_resource *r;
 
 	if (g) {
 		lookup_remove_guest(p->model, g);
@@ -267,6 +155,13 @@ static void foresee(struct site_plan *p, const struct guest_spec *spec)
 	g->memory_mib = spec_memory_max(spec);
 	g->vcpus = spec->vcpus;
 	g->guest_agent = spec->guest_agent;
+	vec_clear(&g->needs);
+	vec_each(r, &spec->resources) {
+		struct need *need = vec_add(&g->needs);
+
+		STRCPY(need->name, r->name);
+		need->amount = r->amount;
+	}
 	lookup_add_guest(p->model, g);
 }
 
@@ -335,15 +230,39 @@ static int instantiate(struct site_plan *p, struct statement *s)
 	return 0;
 }
 
+static bool has_version(const json_t *template, int64_t number)
+{
+	json_t *version;
+	size_t i;
+
+	json_array_foreach(json_object_get(template, "versions"), i, version)
+		if (cli_int(version, "version") == number)
+			return true;
+	return false;
+}
+
+/* A template that is deleted and made anew counts its versions from 1 again. */
+static bool has_namesake(struct site_plan *p, const json_t *origin)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+
+	return cli_bool(origin, "deleted") &&
+	       client_call(&p->cli->client, METHOD_TEMPLATE_LIST,
+			   json_pack("{s:s}", "name", cli_str(origin, "name")), &r) == REPLY_OK &&
+	       has_version(json_array_get(r.result, 0), cli_int(origin, "version"));
+}
+
 static void compare_origin(struct site_plan *p, const struct statement *s, const json_t *g)
 {
 	const char *wanted = s->cli.options[OPT_TEMPLATE];
 	const json_t *origin = json_object_get(g, "template");
-	char has[96];
+	char has[128];
 
-	snprintf(has, sizeof(has), "%s@%d", cli_str(origin, "name"),
-		 (int)cli_int(origin, "version"));
-	if (wanted && strcmp(wanted, has) && strcmp(wanted, cli_str(origin, "name")))
+	if (!wanted)
+		return;
+	snprintf(has, sizeof(has), "%s%s@%d", has_namesake(p, origin) ? "an earlier " : "",
+		 cli_str(origin, "name"), (int)cli_int(origin, "version"));
+	if (strcmp(wanted, has) && strcmp(wanted, cli_str(origin, "name")))
 		site_add(p, SITE_DIFFERS, "guest", name_of(s),
 			 "it is %s%s, not of %s; for a new one, without its data, stop it and say: "
 			 "domus guest delete %s --disks",
@@ -364,11 +283,11 @@ static void name_pending(struct site_plan *p, const struct statement *s, const j
 }
 
 /* The agent completes a definition in the same way: see api_guest_change. */
-static void diff(const json_t *g, struct guest_spec *wanted, struct buf *out)
+static void diff(const json_t *g, const struct guest_spec *runs, struct guest_spec *wanted,
+		 struct buf *out)
 {
-	_cleanup_(spec_freep) struct guest_spec *runs = NULL, *next = NULL;
+	_cleanup_(spec_freep) struct guest_spec *next = NULL;
 
-	definition_parse(json_object_get(g, "spec"), &runs, NULL);
 	if (definition_parse(definition_next(g), &next, NULL) < 0) {
 		buf_str(out, "its definition cannot be read\n");
 		return;
@@ -380,15 +299,10 @@ static void diff(const json_t *g, struct guest_spec *wanted, struct buf *out)
 }
 
 /* A guest lets go of a disk that it has mounted, and of its root too. */
-static bool takes_a_disk(const json_t *g, const struct guest_spec *wanted)
+static bool takes_a_disk(const struct guest_spec *runs, const struct guest_spec *wanted)
 {
-	_cleanup_(spec_freep) struct guest_spec *runs = NULL;
-	const struct spec_disk *d;
-
-	if (definition_parse(json_object_get(g, "spec"), &runs, NULL) < 0)
-		return false;
-	vec_each(d, &runs->disks)
-		if (!spec_drive_with(wanted, d->pool, d->volume))
+	for (size_t i = 0; runs && i < runs->disks.n; i++)
+		if (!spec_drive_with(wanted, runs->disks.v[i].pool, runs->disks.v[i].volume))
 			return true;
 	return false;
 }
@@ -396,7 +310,7 @@ static bool takes_a_disk(const json_t *g, const struct guest_spec *wanted)
 static int edit(struct site_plan *p, struct statement *s, const json_t *g)
 {
 	json_auto_t *json = json_deep_copy(s->definition ?: definition_next(g));
-	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL, *runs = NULL;
 	_cleanup_(buf_free) struct buf lines = { 0 };
 	int ret = settle(s, json, &spec);
 	struct site_change *c;
@@ -416,14 +330,15 @@ static int edit(struct site_plan *p, struct statement *s, const json_t *g)
 	}
 	claim_volumes(p, spec);
 	foresee(p, spec);
-	diff(g, spec, &lines);
+	definition_parse(json_object_get(g, "spec"), &runs, NULL);
+	diff(g, runs, spec, &lines);
 	if (!lines.len) {
 		name_pending(p, s, g);
 		return 0;
 	}
 	c = site_add(p, SITE_CHANGE, "guest", spec->name, NULL);
 	buf_str(&c->details, lines.data);
-	site_say(c, "guest", "edit", spec->name, "-", takes_a_disk(g, spec) ? "--later" : NULL,
+	site_say(c, "guest", "edit", spec->name, "-", takes_a_disk(runs, spec) ? "--later" : NULL,
 		 NULL);
 	c->input = json_dumps(json, JSON_COMPACT);
 	c->speaks = *cli_str(g, "node") && !wants(s, "stopped");

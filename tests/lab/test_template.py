@@ -72,6 +72,15 @@ def test_a_site_has_instances(cluster):
     site.write_text("guest shop1 --template shop@2\n")
     assert "* guest shop1: it is an instance of shop@1" in cluster.node("n1").exec("domus", "diff", "/srv/shops", check=False).stdout
 
+    cluster.ask("guest", "stop", "shop1", "--now")
+    cluster.ask("guest", "delete", "shop1", "--disks")
+    site.write_text("guest shop1 --template shop@1\n")
+    cluster.ask("apply", "/srv/shops", timeout=120)
+    cluster.ask("template", "delete", "shop")
+    assert {change["action"] for change in cluster.ask("diff", "/srv/shops")["changes"]} == {"other"}
+    cluster.ask("template", "create", "shop", "origin")
+    assert "it is an instance of an earlier shop@1" in cluster.node("n1").exec("domus", "diff", "/srv/shops", check=False).stdout
+
 
 def test_a_copy_renews_its_identity_once(tmp_path):
     """The guest's program, in a root of this machine's programs with other files. real_systems.py boots it."""
