@@ -14,6 +14,7 @@ import json
 import os
 import random
 import signal
+import subprocess
 import sys
 import time
 from pathlib import Path
@@ -22,7 +23,7 @@ sys.path[:0] = [str(Path(__file__).parent), str(Path(__file__).parents[1])]
 
 import figures  # noqa: E402
 import guardkit  # noqa: E402
-from clusterkit import NOT_QUORATE  # noqa: E402
+from clusterkit import ANSWER_S, NOT_QUORATE  # noqa: E402
 from labkit import DomusFailed, Lab, LabError, Node, wait_for  # noqa: E402
 from labproc import send_signal  # noqa: E402
 from stamps import Reader  # noqa: E402
@@ -30,6 +31,7 @@ from stamps import Reader  # noqa: E402
 TOKEN, COEFFICIENT = 600, 0
 GUESTS = ("one", "two")
 LONGEST_S = 12      # of a fault: beyond the wait for an expiry
+LOG_LINES = 6
 FAULTS = {"isolate": 4, "mute": 2, "deaf": 2, "split": 2, "switch": 1, "flap": 2, "lossy": 2, "stop-corosync": 2, "stop-agent": 1,
           "stop-guardd": 2, "stop-qemu": 1, "stop-node": 2, "kill-corosync": 1, "kill-agent": 1, "kill-guardd": 1, "kill-qemu": 1, "crash": 1}
 LOSSY = "add table bridge lossy; add chain bridge lossy f { type filter hook forward priority 0; }; add rule bridge lossy f "
@@ -85,24 +87,41 @@ class Torture:
             if flaps:
                 self.lab.set_cuts(set() if self.lab.cuts else cuts)
 
-    def is_whole(self) -> bool:
-        """A watchdog or a fence device may strike after the trouble is over."""
+    def unrest(self) -> str:
+        """What is not yet whole, or nothing. A watchdog or a fence device may strike after the trouble is over."""
         try:
             self.cluster.boot_dead()
             for node in self.lab.nodes:
                 node.resume()
                 node.corosync("start")
-            status = self.cluster.agreed()
-            return bool(status) and {guest["state"] for guest in status["guests"]} == {"running"} and \
-                sum(len(node.guests()) for node in self.lab.nodes) == len(GUESTS) and \
-                all(node["guard"]["armed"] for node in self.cluster.ask("guard", "status")["nodes"])
-        except LabError:
-            return False
+            if not (status := self.cluster.agreed()):
+                return "the nodes do not agree"
+            if {guest["state"] for guest in status["guests"]} != {"running"}:
+                return "a guest does not run"
+            if sum(len(node.guests()) for node in self.lab.nodes) != len(GUESTS):
+                return "the number of QEMUs is wrong"
+            return "" if all(node["guard"]["armed"] for node in self.cluster.ask("guard", "status")["nodes"]) else "a guard is not armed"
+        except LabError as error:
+            return str(error)
+
+    def tell(self) -> None:
+        """Prints what a reader needs who does not have the lab's folder."""
+        for node in self.lab.nodes:
+            print(f"==> {node.name}: {node.status()}")
+            with contextlib.suppress(LabError, subprocess.TimeoutExpired):
+                print(node.exec("domus", "status", check=False, timeout=ANSWER_S).stdout)
+            for name in ("corosync", "guardd", "agentd"):
+                with contextlib.suppress(OSError):
+                    print(*node.logs()[name].read_text(errors="replace").splitlines()[-LOG_LINES:], sep="\n", flush=True)
 
     def mend(self) -> None:
         self.lab.heal()
         self.lab.switch.exec("nft", "add table bridge lossy; delete table bridge lossy")
-        wait_for(self.is_whole, 120, "the cluster does not come to rest", 0.3)
+        try:
+            wait_for(lambda: not self.unrest(), 120, "the cluster does not come to rest", 0.3)
+        except LabError as error:
+            self.tell()
+            raise LabError(f"{error}: {self.unrest()}") from error
         for name, record in self.reader.records.items():
             before = record.acknowledged()
             wait_for(lambda: record.acknowledged() > before, 60, f"{name} does not write", 0.02)
