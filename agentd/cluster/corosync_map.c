@@ -202,6 +202,14 @@ static uint32_t read_coefficient(cmap_handle_t h)
 	return cmap_get_uint32(h, "totem.token_coefficient", &ms) == CS_OK ? ms : COEFFICIENT_DEFAULT_MS;
 }
 
+/* A corosync without that key never holds the token then. */
+static bool read_rests_on_retransmit(cmap_handle_t h)
+{
+	uint32_t cancels;
+
+	return cmap_get_uint32(h, "runtime.config.totem.cancel_token_hold_on_retransmit", &cancels) == CS_OK && !cancels;
+}
+
 static uint32_t read_qdevice(cmap_handle_t h)
 {
 	char model[16];
@@ -266,6 +274,7 @@ void corosync_map_settings(struct corosync_settings *ret)
 	s.token_ms = read_number(h, "runtime.config.totem.token");
 	s.consensus_ms = read_number(h, "runtime.config.totem.consensus");
 	s.coefficient_ms = read_coefficient(h);
+	s.rests_on_retransmit = read_rests_on_retransmit(h);
 	s.qdevice_ms = read_qdevice(h);
 	s.known = read_options(h, s.option);
 	cmap_finalize(h);

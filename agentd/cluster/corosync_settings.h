@@ -47,6 +47,7 @@ struct corosync_settings {
 	bool votequorum;		/* it is the provider of quorum: without one a ring is never quorate */
 	uint32_t token_ms, consensus_ms;	/* in force, with the coefficient's part */
 	uint32_t coefficient_ms;
+	bool rests_on_retransmit;	/* the token is held in each rotation while a message is missing */
 	uint32_t qdevice_ms;		/* that a new ring may wait for its quorum device; 0: it has none */
 	bool option[QUORUM_OPTION_MAX];	/* as corosync.conf says */
 	bool in_force[QUORUM_OPTION_MAX];	/* as votequorum says; one option can bring another */

@@ -162,6 +162,18 @@ static void check_consensus(const struct check_facts *f, findings *ret)
 		finding_add(ret, &coefficient, "corosync", "token_coefficient is %" PRIu32 " ms", c->coefficient_ms);
 }
 
+static void check_retransmit(const struct check_facts *f, findings *ret)
+{
+	static const struct advice advice = {
+		SEVERITY_WARNING,
+		"after a network has lost packets the ring can stand still for minutes, and a guard freezes all guests meanwhile",
+		"write \"cancel_token_hold_on_retransmit: yes\" in the section totem of corosync.conf on all nodes, and say corosync-cfgtool -R"
+	};
+
+	if (f->corosync.known && f->corosync.nodes > 1 && f->corosync.rests_on_retransmit)
+		finding_add(ret, &advice, "corosync", "the token slows down while a message is missing");
+}
+
 static void check_host(const struct check_facts *f, findings *ret)
 {
 	static const struct advice on_tmpfs = {
@@ -376,7 +388,7 @@ static void check_shared(const struct check_facts *f, findings *ret)
 
 static void (*const checks[])(const struct check_facts *, findings *) = {
 	check_current, check_corosync, check_crypto, check_links,  check_ring,
-	check_token,   check_consensus, check_voters, check_joined, check_fence, check_macs,
+	check_token,   check_consensus, check_retransmit, check_voters, check_joined, check_fence, check_macs,
 	check_versions, check_memory, check_pools,	check_shared, check_host,
 	check_programs, check_copies, check_guard,
 };

@@ -155,6 +155,7 @@ const char *conf_new(const char *cluster, const struct conf_node *first, unsigne
 			     "%s"
 			     "    token: %u\n"
 			     "    token_coefficient: 100\n"
+			     "    cancel_token_hold_on_retransmit: yes\n"
 			     "    crypto_cipher: aes256\n"
 			     "    crypto_hash: sha256\n"
 			     "}\n"

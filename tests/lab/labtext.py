@@ -41,7 +41,7 @@ def corosync_conf(cluster: str, nodes: int, token: int, coefficient: int, links:
                for number in range(1, nodes + 1)]
     return "\n".join((
         section("totem", "version: 2", f"cluster_name: {cluster}", "transport: knet", f"token: {token}",
-                f"token_coefficient: {coefficient}", "crypto_cipher: none", "crypto_hash: none",
+                f"token_coefficient: {coefficient}", "cancel_token_hold_on_retransmit: yes", "crypto_cipher: none", "crypto_hash: none",
                 *([f"link_mode: {link_mode}"] if second else [])),
         section("quorum", *quorum),
         section("logging", "to_logfile: yes", "logfile: /var/log/corosync/corosync.log", "to_syslog: no",

@@ -115,3 +115,19 @@ def test_migrates_over_the_other_network(make_lab: Callable[..., Lab]) -> None:
         cluster.ask("guest", "migrate", "web1", target)
         cluster.wait_guest("web1", state="running", node=target)
     assert not [event for event in cluster.events() if "failed" in event]
+
+
+def test_check_asks_for_a_token_that_does_not_rest(make_lab: Callable[..., Lab]) -> None:
+    """Its advice works in a running ring."""
+    line = "cancel_token_hold_on_retransmit: "
+    lab = make_lab(2, conf_edits=[[f"{line}yes", f"{line}no"]])
+
+    def is_advised() -> bool:
+        return line in lab.nodes[0].exec("domus", "check", check=False).stdout
+
+    wait_for(is_advised, 10, "the line is not asked for", 0.1)
+    for node in lab.nodes:
+        conf = node.folder / "etc/corosync.conf"
+        conf.write_text(conf.read_text().replace(f"{line}no", f"{line}yes"))
+    lab.nodes[0].exec("corosync-cfgtool", "-R")
+    wait_for(lambda: not is_advised(), 10, "the line is still asked for", 0.1)

@@ -262,6 +262,8 @@ static void test_timings(void **state)
 	c->nodes = 2;
 	check(f);	/* it has no part there */
 	assert_int_equal(f->found.n, 0);
+	c->rests_on_retransmit = true;
+	finds(f, SEVERITY_WARNING, "corosync", "while a message is missing");
 }
 
 /* What cannot be read is one error, not many. */

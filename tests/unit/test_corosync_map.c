@@ -81,6 +81,7 @@ static void test_settings(void **state)
 		{ "nodelist.local_node_pos", NULL, 1 }, { "nodelist.node.1.name", "beta", 0 }, { "quorum.provider", "corosync_votequorum", 0 },
 		{ "runtime.votequorum.this_node_id", NULL, 2 },
 		{ "runtime.config.totem.token", NULL, 700 }, { "runtime.config.totem.consensus", NULL, 840 },
+		{ "runtime.config.totem.cancel_token_hold_on_retransmit", NULL, 0 },
 		{ "totem.token", NULL, 600 }, { "totem.token_coefficient", NULL, 100 }, { 0 }
 	};
 	struct corosync_settings s;
@@ -92,7 +93,7 @@ static void test_settings(void **state)
 	corosync_map_settings(&s);
 	assert_true(s.known && s.votequorum && !s.secauth_ignored);
 	assert_int_equal(s.self, 2);
-	assert_true(s.link_active);
+	assert_true(s.link_active && s.rests_on_retransmit);
 	assert_string_equal(s.named[0].name, "10.0.0.1");
 	assert_string_equal(s.named[1].name, "beta");
 	assert_int_equal(s.nodes, 2);
@@ -108,7 +109,7 @@ static void test_settings(void **state)
 	fake.keys = NULL;
 	corosync_map_settings(&s);
 	assert_string_equal(s.cipher, "none");
-	assert_false(s.link_active || s.votequorum || s.in_force[QUORUM_TWO_NODE]);
+	assert_false(s.rests_on_retransmit || s.link_active || s.votequorum || s.in_force[QUORUM_TWO_NODE]);
 	assert_int_equal(s.coefficient_ms, 650);
 	fake.key = CS_ERR_TRY_AGAIN;
 	corosync_map_settings(&s);

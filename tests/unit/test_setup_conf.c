@@ -40,6 +40,7 @@ static void test_grows_and_shrinks(void **state)
 
 	(void)state;
 	assert_string_equal(conf_get(one, "totem.link_mode"), "active");
+	assert_string_equal(conf_get(one, "totem.cancel_token_hold_on_retransmit"), "yes");
 	assert_string_equal(conf_get(two, "quorum.two_node"), "1");
 	assert_string_equal(conf_get(two, "quorum.wait_for_all"), "0");
 	assert_null(strstr(three, "two_node"));
