@@ -33,6 +33,14 @@ NETWORKD_BOND = {f"{NETWORKD}/bond0.netdev": "[NetDev]\nName=bond0\nKind=bond\n\
                  f"{NETWORKD}/eth0.network": "[Match]\nName=eth0\n\n[Network]\nBond=bond0\n",
                  f"{NETWORKD}/bond0.network": f"[Match]\nName=bond0\n\n[Network]\nAddress={address(3)}/24\nGateway={SWITCH_ADDRESS}\n"}
 NETWORKS = {"bookworm": (IFUPDOWN_DHCP, NETWORKD_DHCP, IFUPDOWN_BOND), "trixie": (IFUPDOWN_DHCP, NETWORKD_DHCP, NETWORKD_BOND)}
+# The switch does not speak on this VLAN, so the NFS server is named as the gateway.
+VLAN = 7
+ON_VLAN = ({INTERFACES: f"{LOOPBACK}auto eth0.{VLAN}\niface eth0.{VLAN} inet static\n\taddress {address(1)}/24\n\tgateway {address(NAS)}\n"},
+           {f"{NETWORKD}/lan.netdev": f"[NetDev]\nName=lan\nKind=vlan\n\n[VLAN]\nId={VLAN}\n",
+            f"{NETWORKD}/eth0.network": "[Match]\nName=eth0\n\n[Network]\nVLAN=lan\nLinkLocalAddressing=no\n",
+            f"{NETWORKD}/lan.network": f"[Match]\nName=lan\n\n[Network]\nAddress={address(2)}/24\nGateway={address(NAS)}\n"},
+           {INTERFACES: f"{LOOPBACK}auto bond0\niface bond0 inet manual\n\tbond-slaves eth0\n\tbond-mode active-backup\n\n"
+                        f"auto bond0.{VLAN}\niface bond0.{VLAN} inet static\n\taddress {address(3)}/24\n\tgateway {address(NAS)}\n"})
 # These need drivers that the image lacks, or only cost an emulated processor time. So do the generators of units, at each daemon-reload.
 MASKED = ("systemd-binfmt.service proc-sys-fs-binfmt_misc.automount modprobe@.service dev-hugepages.mount dev-mqueue.mount "
           "sys-kernel-debug.mount sys-kernel-tracing.mount")
@@ -40,8 +48,9 @@ MASKED = ("systemd-binfmt.service proc-sys-fs-binfmt_misc.automount modprobe@.se
 BOOT = f"""
 if [ "$vmlab" = n{NAS} ]; then
 	mount -t sysfs sys /sys; mount -t tmpfs run /run
-	modprobe -a virtio_net nfsd; mount -t nfsd nfsd /proc/fs/nfsd
-	ip link set lo up; ip link set eth0 up; ip address add {address(NAS)}/24 dev eth0
+	modprobe -a virtio_net nfsd 8021q; mount -t nfsd nfsd /proc/fs/nfsd
+	ip link set lo up; ip link set eth0 up; ip link add link eth0 name tagged up type vlan id {VLAN}
+	ip address add {address(NAS)}/24 dev $wire
 	mkdir -p /export/domus; echo '/export/domus {NETWORK}.0/24(rw,no_root_squash,no_subtree_check)' >/etc/exports
 	exportfs -r; rpc.mountd -N 3; nfsdcld; rpc.nfsd -N 3 -G 10 && echo "VMLAB-UP $vmlab"
 	exec sleep infinity
@@ -97,11 +106,11 @@ class Host(Machine):
 
 
 class Site(VmLab):
-    """@repositories: the folders of packages, by the names under which hosts find them in /opt. apt knows "present"."""
+    """@repositories: the folders of packages, by the names under which hosts find them in /opt. apt knows "present". @vlan: all is tagged."""
 
     machine = Host
 
-    def __init__(self, build: Path, suite: str, repositories: dict[str, Path]) -> None:
+    def __init__(self, build: Path, suite: str, repositories: dict[str, Path], vlan: bool = False) -> None:
         super().__init__(build, suite, lun_mib=(), memory_mib=768, cpu=CPU, image=hostimage.get(build, suite, list(repositories.values())))
         files, self.programs = self.folder / "files", self.folder / "files.ext4"
         for name, place in repositories.items():
@@ -110,12 +119,12 @@ class Site(VmLab):
                   "etc/hosts": f"127.0.0.1 localhost\n{address(NAS)} nas\n", INTERFACES: LOOPBACK,
                   "etc/apt/sources.list.d/domus.list": "deb [trusted=yes] file:/opt/present ./\n",
                   "root/.ssh/id_ed25519.pub": make_key(self.folder).with_suffix(".pub").read_text()}
-        for number, network in enumerate(NETWORKS[suite], 1):
+        for number, network in enumerate(ON_VLAN if vlan else NETWORKS[suite], 1):
             for path, text in {**common, "etc/hostname": f"n{number}\n", **network}.items():
                 (files / f"n{number}" / path).parent.mkdir(parents=True, exist_ok=True)
                 (files / f"n{number}" / path).write_text(text)
             (files / f"n{number}/root/beacon.raw").write_bytes((build / "guest/beacon").read_bytes().ljust(1 << 20, b"\0"))
-        (files / "boot").write_text(BOOT)
+        (files / "boot").write_text(f"wire={'tagged' if vlan else 'eth0'}{BOOT}")
         run("mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", files, self.programs, "128M")
         self.switch = Switch(self.folder, NAS)
 

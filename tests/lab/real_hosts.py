@@ -33,10 +33,10 @@ NETWORK = "ip -4 -o address | cut -d ' ' -f 2-7; ip route; cat /etc/network/inte
 class Story:
     """A site, and what a person has typed there."""
 
-    def __init__(self, build, release: str) -> None:
+    def __init__(self, build, release: str, vlan: bool = False) -> None:
         self.build, self.release, self.suite = build, release, debroot.SUITES[release]
         self.packages = {"present": debroot.repository(build, self.suite), "earlier": debroot.repository(build, self.suite, EARLIER)}
-        self.site = Site(build, self.suite, self.packages)
+        self.site = Site(build, self.suite, self.packages, vlan)
         self.typed: list[str] = []
         self.seconds = 0.0
         self.token = ""
@@ -229,6 +229,29 @@ def test_hosts_leave_and_are_purged(story):
     assert story.has_run_since(since)
     other.sh("domus guest stop web1 --now && domus setup --leave --yes")
     side_by_side(purge, (owner, other))
+
+
+def test_the_manual_on_a_vlan(build):
+    """One VLAN is on a bond. The bridges have to come back after a reboot."""
+    story = Story(build, "debian12", vlan=True)
+
+    def reboot(host: Host) -> None:
+        boot = host.boot_id()
+        host.start("systemctl reboot")
+        host.up(boot)
+
+    try:
+        story.site.up(NAS)
+        story.install()
+        story.set_up()
+        story.host("n1").sh("domus guest stop web1 --now")
+        side_by_side(reboot, story.site.hosts)
+        story.await_guard()
+        assert [host.sh("ls /sys/class/net/br0/brif").strip() for host in story.site.hosts] == ["eth0.7", "lan", "bond0.7"]
+        story.host("n1").sh("domus guest start web1")
+        story.hear()
+    finally:
+        story.site.down()
 
 
 @pytest.mark.parametrize("suite", debroot.SUITES.values(), ids=debroot.SUITES)
