@@ -117,6 +117,8 @@ A balloon only asks, and a guest without its driver uses all of *memory_max_mib*
 
 Guests name their cards by PCI addresses, so a device keeps its place. Domus writes that as *slot* (the number in disk1 or net0), and as *port* or *address*. Leave these keys as they are, and out of new devices.
 
+A new disk that stands in the list where a dropped one stood gets that one's place, so the guest numbers its disks as before. This holds for a stopped guest, for *--later* and for *domus apply*. A disk that is plugged into a running guest gets a free place.
+
 A device on a *port* can be unplugged. A guest starts with eight empty ports, unless *ports* gives their whole number. When all are taken, a new device waits for the next start, which brings more.
 
 A file with only the keys of the first release (name, uuid, memory_mib, vcpus, cpu, kernel, initrd, cmdline, vnc, guest_agent, resources, the keys about ends and restarts; pool, volume, readonly; bridge, mac) keeps that release's *address* on the main bus for each device. Such a device is removed at the next start, and a card loses its link until then. Virtio drivers from before 2015 work only there, or with machine=pc.

@@ -157,6 +157,38 @@ static void inherit_places(struct guest_spec *s, const struct guest_spec *runs,
 	fill(s, &t, &running, true);
 }
 
+static bool is_given_away(const struct guest_spec *s, const struct spec_place *at)
+{
+	struct taken t = { 0 };
+	struct device d;
+
+	for (uint32_t i = 0; device_at(s, i, &d); i++)
+		if (d.at->given)
+			take(&t, d.card, d.at);
+	return !take(&t, false, at);
+}
+
+static bool has_disk(const struct guest_spec *s, const struct spec_disk *d)
+{
+	return s && spec_drive_with(s, d->pool, d->volume);
+}
+
+void spec_replace_disks(struct guest_spec *s, const struct guest_spec *runs,
+			const struct guest_spec *next)
+{
+	for (size_t i = 0; next && i < s->disks.n && i < next->disks.n; i++) {
+		const struct spec_disk *old = &next->disks.v[i];
+		struct spec_disk *new = &s->disks.v[i];
+
+		if (new->at.given || new->bus != old->bus || has_disk(s, old) ||
+		    has_disk(next, new) || has_disk(runs, new) || is_given_away(s, &old->at))
+			continue;
+		new->at = old->at;
+		new->at.given = true;
+		trim(s, &(struct device){ &new->at, false, new->bus <= SPEC_SCSI, (uint32_t)i });
+	}
+}
+
 /* The variables hold the keys of Secure Boot, or none: they cannot serve the other mode. */
 static void inherit_state(struct guest_spec *s, const struct guest_spec *old)
 {

@@ -22,6 +22,13 @@ bool spec_place_is_plain(const struct guest_spec *spec);
 void spec_inherit(struct guest_spec *spec, const struct guest_spec *runs,
 		  const struct guest_spec *next);
 
+/*
+ * Before spec_inherit, for a change that no running process has to take: a new disk that stands in
+ * the list where a dropped one stood gets that one's place. So the guest numbers its disks as before.
+ */
+void spec_replace_disks(struct guest_spec *spec, const struct guest_spec *runs,
+			const struct guest_spec *next);
+
 /* How many ports the machine has, with the empty ones. */
 uint32_t spec_ports(const struct guest_spec *spec);
 /* Whether a device of @spec sits on this port. */

@@ -298,6 +298,17 @@ static int usage_error(struct cli *cli, const char *what, const char *arg)
 	return cli_error(cli, EXIT_USAGE, "%s \"%s\": see: domus help", what, arg);
 }
 
+static int unknown_option(struct cli *cli, const char *arg)
+{
+	struct meant meant = meant_begin(arg, strcspn(arg, "="));
+
+	for (int o = 0; o < OPT_MAX; o++)
+		meant_try(&meant, cli_options[o].name);
+	if (!meant.best || meant.distance > 1)
+		return usage_error(cli, "unknown option", arg);
+	return cli_error(cli, EXIT_USAGE, "unknown option \"%s\": did you mean %s?", arg, meant.best);
+}
+
 /* Takes the option at @argv[*i]. 0, or the exit code. */
 static int take_option(struct cli *cli, int argc, char **argv, int *i)
 {
@@ -321,7 +332,7 @@ static int take_option(struct cli *cli, int argc, char **argv, int *i)
 	}
 	if (phrasebook_option(arg))
 		return cli_error(cli, EXIT_USAGE, "unknown option \"%s\": %s", arg, phrasebook_option(arg));
-	return usage_error(cli, "unknown option", arg);
+	return unknown_option(cli, arg);
 }
 
 /*

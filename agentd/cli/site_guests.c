@@ -104,7 +104,8 @@ static void claim_volume(struct site_plan *p, const struct guest_spec *spec,
 	/* The command line makes these two by itself. */
 	if (!volume && d != &spec->uefi_vars && d != &spec->tpm_state)
 		site_add(p, SITE_OBSTACLE, "guest", spec->name,
-			 "there is no volume %s/%s: add to the file site: volume %s/%s SIZE",
+			 "there is no volume %s/%s: add to the file site: volume %s/%s, with a "
+			 "SIZE, --image or --from",
 			 v.pool, v.name, v.pool, v.name);
 	if (!volume || cli_bool(volume, "shared"))
 		return;
@@ -268,6 +269,9 @@ static void compare_origin(struct site_plan *p, const struct statement *s, const
 			 "domus guest delete %s --disks",
 			 origin ? "an instance of " : "of no template", origin ? has : "", wanted,
 			 name_of(s));
+	else if (cli_bool(origin, "deleted"))
+		site_add(p, SITE_OTHER, "guest", name_of(s),
+			 "it is an instance of %s, which is deleted", has);
 }
 
 static void name_pending(struct site_plan *p, const struct statement *s, const json_t *g)
@@ -294,6 +298,7 @@ static void diff(const json_t *g, const struct guest_spec *runs, struct guest_sp
 	}
 	if (id_is_none(&wanted->uuid))
 		wanted->uuid = next->uuid;
+	spec_replace_disks(wanted, runs, next);
 	spec_inherit(wanted, runs, next);
 	spec_diff(next, wanted, out);
 }

@@ -157,8 +157,10 @@ static void order_define(struct api *api, struct call *call, enum command_kind k
 
 	if (!draft_read(api, call, false, &d))
 		return;
-	if (spec_level(d.wanted) > 4 || (d.old && d.old->spec_level))
+	if (spec_level(d.wanted) > 4 || (d.old && d.old->spec_level)) {
+		spec_replace_disks(d.wanted, NULL, d.before);
 		spec_inherit(d.wanted, NULL, d.before);
+	}
 	spec_complete(d.wanted);
 	c = api_command(api, call, kind);
 	c.sum = engine_model(api->engine)->level >= 5 ? sum_of(d.text) : 0;
@@ -239,6 +241,8 @@ void api_guest_change(void *ctx, struct call *call)
 		fail_unreadable(call);
 		return;
 	}
+	if (call->params.later || !d.old->owner.node)
+		spec_replace_disks(d.wanted, d.runs, d.before);
 	spec_inherit(d.wanted, d.runs, d.before);
 	c = api_command(ctx, call, CMD_GUEST_CHANGE);
 	c.epoch = d.old->owner.epoch;

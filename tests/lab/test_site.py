@@ -102,10 +102,18 @@ def test_a_site_comes_and_changes(cluster):
     assert shop.run("apply").returncode == 0
     assert [disk["volume"] for disk in cluster.guest("db1")["spec"]["disks"]] == ["db1", "data"]
 
+    # A new system disk behind the data disk would leave the guest without its root.
+    shop.define("db1", 2, memory_mib=160, restart_max=5, disks=[{"volume": "system"}, {"volume": "more"}])
+    shop.write("site", "volume system 1M\n")
+    assert shop.run("apply").returncode == 0
+    cluster.ask("guest", "reboot", "db1", "--now")
+    assert cluster.guest("db1")["spec"]["disks"] == [{**disk, "volume": new} for disk, new in zip(db1["spec"]["disks"], ("system", "more"))]
+    shop.stays()
+
     cluster.ask("guest", "set", "db1", "stop_timeout_s=1")
     gone = Folder(cluster, "gone", site="guest db1 absent\nguest web1 absent\nalert night absent\nnode n1 rack=\n")
     assert gone.run("apply").returncode == 0
-    assert cluster.ask("guest", "list") == cluster.ask("alert", "list") == [] and len(cluster.ask("volume", "list")) == 5
+    assert cluster.ask("guest", "list") == cluster.ask("alert", "list") == [] and len(cluster.ask("volume", "list")) == 6
     gone.stays()
 
 
@@ -128,6 +136,7 @@ def test_what_cannot_be_done_changes_nothing(cluster):
     ("site", "volume a 1M\nvolume default/a 2M", "site:1 speaks of volume a too"),
     ("site", "volume a ten", "site:1: ten is no size"),
     ("site", "volume a 1M --thin", "--thin does not go with an empty volume"),
+    ("site", "volume a --form b", "did you mean --from?"),
     ("site", "volume a 1M –sparse", "word 4 holds"),
     ("site", 'alert a mail "to=secret', "site:1: a quote has no end"),
     ("site", "guest a runing", "write running, stopped, absent"),
