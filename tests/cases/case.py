@@ -37,11 +37,10 @@ def is_set(name: str) -> bool:
     return os.environ.get(name, "") not in ("", "0")
 
 
-def make_image(example: Example, full: bool) -> None:
+def make_image(example: Example, option: str) -> None:
     """As the examples' page tells a site to."""
     heading(f"The guests' image, from Debian's packages, in a copy of docs/examples/{example.name}")
     example.copy()
-    option = "--emulated" if full else "--small"
     shown("", f"make-image {option} {example.name}")
     with subprocess.Popen([EXAMPLES / "make-image", option, example.folder], stdout=subprocess.PIPE, text=True) as recipe:
         for line in recipe.stdout:
@@ -73,7 +72,8 @@ def play(manager: Manager, found: Figures, prefix: str, keep: bool = False) -> b
 def run(example: Example, full: bool, keep: bool) -> bool:
     """The whole case; true if nothing was lost."""
     require_root()
-    make_image(example, full)
+    image_option = "--emulated" if full else "--small"
+    make_image(example, image_option)
     found, domus = Figures(), UnderDomus(example)
     prefixes = {domus.name: f"case.{example.name}.{'' if full else 'small.'}"}
     try:
@@ -86,7 +86,7 @@ def run(example: Example, full: bool, keep: bool) -> bool:
     finally:
         figures.write(domus.lab.build, "cases", found.summary())
         if keep and domus.lab.switch.is_on:
-            how_to_play(example, domus.lab)
+            how_to_play(domus, image_option)
     return good
 
 

@@ -7,9 +7,10 @@ import os
 import shlex
 
 from demo_text import heading, say
-from example import Example
+from example import EXAMPLES, Example
 from labcore import SOURCE
 from labkit import Lab
+from manager import Manager
 
 
 def short(path: object) -> str:
@@ -31,19 +32,23 @@ def uses(example: Example, lab: Lab) -> list[tuple[str, str]]:
             (f"lp -h {at('print1')} -d hall -o raw README.md", f"cups-client; prints into {short(lab.folder / 'printed')}")]
 
 
-def how_to_play(example: Example, lab: Lab) -> None:
+def how_to_play(manager: Manager, image_option: str) -> None:
     """The services are reached from the lab's switch only."""
+    example, lab = manager.example, manager.lab
     setting = "" if lab.build == SOURCE.parent.parent / "build" else f"BUILD={shlex.quote(str(lab.build))} "
     guest = example.guests[0]
+    host = next((node.name for node, _ in manager.processes(guest)), "n1")
+    other = "n2" if host == "n1" else "n1"
     heading("The lab is still up (KEEP=1). Some things to try, as root:")
     say(f'lab() {{ {setting}{short(SOURCE / "lab")} --name {lab.name} "$@"; }}')
     for words, what in (*((f"exec switch {command}", what) for command, what in uses(example, lab)),
                         ("exec n1 domus guest list", ""),
-                        (f"exec n1 domus guest console {guest}", "on the guest's host; Ctrl-] ends"),
+                        (f"exec {host} domus guest console {guest}", "on the guest's host; Ctrl-] ends"),
                         (f"exec n1 domus apply {example.folder}", "after you have edited that folder"),
-                        ("crash n2", ""), (f"exec n1 domus why {guest}", ""), ("boot n2", ""),
+                        (f"crash {host}", ""), (f"exec {other} domus why {guest}", ""), (f"boot {host}", ""),
                         ("isolate n3", "pulls its cable; lab heal mends it")):
         say(f"lab {words}" + (f"    # {what}" if what else ""))
+    say(f"{short(EXAMPLES / 'make-image')} {image_option} {short(example.folder)}    # after you have edited its image/")
     say()
     say("and to end it, without a trace:")
     say("lab down", "bold")
