@@ -134,18 +134,26 @@ static const struct spec_place *place_in(const struct guest_spec *old, const str
 	return nic ? &nic->at : NULL;
 }
 
+static struct taken given_places(const struct guest_spec *s)
+{
+	struct taken t = { 0 };
+	struct device d;
+
+	for (uint32_t i = 0; device_at(s, i, &d); i++)
+		if (d.at->given)
+			take(&t, d.card, d.at);
+	return t;
+}
+
 static void inherit_places(struct guest_spec *s, const struct guest_spec *runs,
 			   const struct guest_spec *next)
 {
 	static const struct spec_place nowhere = { .slot = SPEC_NO_SLOT };
-	struct taken t = { 0 }, running = { 0 };
+	struct taken t = given_places(s), running = { 0 };
 	struct device d;
 
 	for (uint32_t i = 0; device_at(runs, i, &d); i++)
 		take(&running, d.card, d.at);
-	for (uint32_t i = 0; device_at(s, i, &d); i++)
-		if (d.at->given)
-			take(&t, d.card, d.at);
 	for (uint32_t i = 0; device_at(s, i, &d); i++) {
 		if (d.at->given)
 			continue;
@@ -157,17 +165,6 @@ static void inherit_places(struct guest_spec *s, const struct guest_spec *runs,
 	fill(s, &t, &running, true);
 }
 
-static bool is_given_away(const struct guest_spec *s, const struct spec_place *at)
-{
-	struct taken t = { 0 };
-	struct device d;
-
-	for (uint32_t i = 0; device_at(s, i, &d); i++)
-		if (d.at->given)
-			take(&t, d.card, d.at);
-	return !take(&t, false, at);
-}
-
 static bool has_disk(const struct guest_spec *s, const struct spec_disk *d)
 {
 	return s && spec_drive_with(s, d->pool, d->volume);
@@ -176,16 +173,18 @@ static bool has_disk(const struct guest_spec *s, const struct spec_disk *d)
 void spec_replace_disks(struct guest_spec *s, const struct guest_spec *runs,
 			const struct guest_spec *next)
 {
-	for (size_t i = 0; next && i < s->disks.n && i < next->disks.n; i++) {
-		const struct spec_disk *old = &next->disks.v[i];
-		struct spec_disk *new = &s->disks.v[i];
+	struct taken t = given_places(s);
+	struct device d;
+
+	for (uint32_t i = 0; next && i < next->disks.n && device_at(s, i, &d) && !d.card; i++) {
+		const struct spec_disk *old = &next->disks.v[i], *new = &s->disks.v[i];
 
 		if (new->at.given || new->bus != old->bus || has_disk(s, old) ||
-		    has_disk(next, new) || has_disk(runs, new) || is_given_away(s, &old->at))
+		    has_disk(next, new) || has_disk(runs, new) || !take(&t, false, &old->at))
 			continue;
-		new->at = old->at;
-		new->at.given = true;
-		trim(s, &(struct device){ &new->at, false, new->bus <= SPEC_SCSI, (uint32_t)i });
+		*d.at = old->at;
+		d.at->given = true;
+		trim(s, &d);
 	}
 }
 

@@ -9,6 +9,7 @@
 #include "hypervisor/spec_live.h"
 #include "hypervisor/spec_place.h"
 #include "policy/lookup.h"
+#include "policy/text.h"
 
 #include <stdlib.h>
 
@@ -231,17 +232,6 @@ static int instantiate(struct site_plan *p, struct statement *s)
 	return 0;
 }
 
-static bool has_version(const json_t *template, int64_t number)
-{
-	json_t *version;
-	size_t i;
-
-	json_array_foreach(json_object_get(template, "versions"), i, version)
-		if (cli_int(version, "version") == number)
-			return true;
-	return false;
-}
-
 /* A template that is deleted and made anew counts its versions from 1 again. */
 static bool has_namesake(struct site_plan *p, const json_t *origin)
 {
@@ -250,7 +240,7 @@ static bool has_namesake(struct site_plan *p, const json_t *origin)
 	return cli_bool(origin, "deleted") &&
 	       client_call(&p->cli->client, METHOD_TEMPLATE_LIST,
 			   json_pack("{s:s}", "name", cli_str(origin, "name")), &r) == REPLY_OK &&
-	       has_version(json_array_get(r.result, 0), cli_int(origin, "version"));
+	       template_version(json_array_get(r.result, 0), NUM(cli_int(origin, "version")));
 }
 
 static void compare_origin(struct site_plan *p, const struct statement *s, const json_t *g)

@@ -12,19 +12,30 @@ static void take(struct chosen_template *t, json_t *version)
 		 (int)cli_int(version, "version"));
 }
 
+json_t *template_version(const json_t *whole, const char *number)
+{
+	json_t *version;
+	size_t i;
+
+	json_array_foreach(json_object_get(whole, "versions"), i, version)
+		if (!strcmp(number, NUM(cli_int(version, "version"))))
+			return version;
+	return NULL;
+}
+
 int template_turn(struct cli *cli, struct chosen_template *t, const char *word)
 {
 	const char *name = cli_str(t->whole, "name");
-	size_t i, len = strlen(name);
+	size_t len = strlen(name);
 	json_t *version;
 
 	if (!strncmp(word, name, len) && word[len] == '@')
 		word += len + 1;
-	json_array_foreach(json_object_get(t->whole, "versions"), i, version)
-		if (!strcmp(word + (*word == 'v'), NUM(cli_int(version, "version")))) {
-			take(t, version);
-			return 0;
-		}
+	version = template_version(t->whole, word + (*word == 'v'));
+	if (version) {
+		take(t, version);
+		return 0;
+	}
 	return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
 			 "template %s has no version \"%s\": see: domus template show %s", name,
 			 word, name);

@@ -19,6 +19,8 @@ int template_turn(struct cli *cli, struct chosen_template *t, const char *word);
 /* Chooses the version before the chosen one. */
 int template_turn_back(struct cli *cli, struct chosen_template *t);
 void template_clear(struct chosen_template *t);
+/* That version of a template as template.list gives it, or NULL. Borrowed; it tells nothing. */
+json_t *template_version(const json_t *whole, const char *number);
 
 cli_fn template_list, template_show, template_diff;
 

@@ -96,6 +96,12 @@ class Host(Machine):
         except (OSError, LabError):
             return None
 
+    def reboot(self) -> None:
+        """Returns when it is up again."""
+        boot = self.boot_id()
+        self.start("systemctl reboot")
+        self.up(boot)
+
     def up(self, old_boot: str | None = None) -> None:
         """Waits until systemd has started all units without a failure, in another boot than that."""
         if self.number == NAS:

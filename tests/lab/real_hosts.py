@@ -184,9 +184,7 @@ def test_an_update_from_earlier_packages_touches_no_guest(story):
 
 def test_a_host_sends_its_guest_away_before_it_reboots(story):
     since, (owner, other, _) = story.hear(), story.owner_and_others()
-    boot = owner.boot_id()
-    owner.start("systemctl reboot")
-    owner.up(boot)
+    owner.reboot()
     story.await_guard()
     assert other.domus("guest show web1")["node"] != owner.name and story.has_run_since(since)
     other.sh(f"domus guest migrate web1 {owner.name}")
@@ -234,18 +232,12 @@ def test_hosts_leave_and_are_purged(story):
 def test_the_manual_on_a_vlan(build):
     """One VLAN is on a bond. The bridges have to come back after a reboot."""
     story = Story(build, "debian12", vlan=True)
-
-    def reboot(host: Host) -> None:
-        boot = host.boot_id()
-        host.start("systemctl reboot")
-        host.up(boot)
-
     try:
         story.site.up(NAS)
         story.install()
         story.set_up()
         story.host("n1").sh("domus guest stop web1 --now")
-        side_by_side(reboot, story.site.hosts)
+        side_by_side(Host.reboot, story.site.hosts)
         story.await_guard()
         assert [host.sh("ls /sys/class/net/br0/brif").strip() for host in story.site.hosts] == ["eth0.7", "lan", "bond0.7"]
         story.host("n1").sh("domus guest start web1")
