@@ -47,7 +47,7 @@ A statement has one line, and a backslash at the end continues it. Words are as 
 *guest* _NAME_ [*running*|*stopped*|*absent*] [_KEY_=_VALUE_...] [*--template* _TEMPLATE_[@_VERSION_] [*--thin*]]
 	Whether the guest runs; without that word it stays as it is, and a new guest stays stopped. *absent* stops and undefines it, and keeps its volumes; its file and its other lines may stay.
 
-	The keys are those of *domus-guest*(5). They go over the guest's file, or without a file over its present definition. With *--template* a missing guest becomes an instance, and has no file: see *domus-template*(7).
+	The keys are those of *domus-guest*(5). They go over the guest's file, or without a file over its present definition. With *--template* a missing guest becomes an instance, and has no file: see *domus-template*(7). No statement makes a template, so a new cluster needs *domus template create* first.
 
 *fact* _GUEST_ _NAME_=_VALUE_..., *node* _NODE_ _NAME_=_VALUE_...
 	Facts for rules. _NAME_= takes one away.
@@ -87,7 +87,7 @@ Apply checks the whole folder before its first change, but is no transaction. On
 
 # EXIT STATUS
 
-*diff*: 0 if nothing differs, and 1 for any mark but ?. *apply*: 0 when its changes are made, 4 for the mark ! and for a no, or else the status of the change that failed. For both, 2 means an error in a file, and 5 that this node has no majority.
+*diff*: 0 if nothing differs, and 1 for any mark but ?. *apply*: 0 when its changes are made, 4 for the mark ! and for a no, or else the status of the change that failed. For both, 2 means an error in a file, 3 a missing template, and 5 that this node has no majority.
 
 With *--json* the key *result* holds {changes: [{action, kind, name, details, done}]}. The action is add, change, remove, differs, obstacle or other, in the order of the marks.
 

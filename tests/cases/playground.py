@@ -29,7 +29,7 @@ def uses(example: Example, lab: Lab) -> list[tuple[str, str]]:
             (f"curl -k -u anna:$(cat {secrets}/anna) imaps://{at('mail1')} -X 'EXAMINE INBOX'", ""),
             (f"smbclient //{at('files1')}/shared -U anna%$(cat {secrets}/anna)", ""),
             (f"nfs-ls 'nfs://{at('files1')}/?version=4'", ""),
-            (f"lp -h {at('print1')} -d hall -o raw README.md", f"cups-client; prints into {short(lab.folder / 'printed')}")]
+            (f"lp -h {at('print1')} -d hall -o raw README.md", f"needs apt-get install cups-client; prints into {short(lab.folder / 'printed')}")]
 
 
 def how_to_play(manager: Manager, image_option: str) -> None:

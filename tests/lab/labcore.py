@@ -313,7 +313,7 @@ class Lab:
         """A program of the build."""
         path = self.build / "bin" / name
         if not path.exists():
-            raise LabError(f"{path} is missing: run make, or make {path}")
+            raise LabError(f"{path} is missing: run make")
         return path
 
     @property

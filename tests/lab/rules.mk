@@ -16,6 +16,7 @@ $(LAB_PROGRAMS) $(B)/bin/vmlab-writer:
 	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -O2 -static -s -o $@ $(filter %.c,$^)
 
 LAB_NEEDS += $(B)/bin/lab_board.so
+all: $(B)/bin/lab_board.so
 $(B)/bin/lab_board.so: tests/lab/lab_board.c
 	@mkdir -p $(@D)
 	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE -U_FORTIFY_SOURCE $(WARNINGS) -O2 -shared -fPIC -o $@ $<
