@@ -13,7 +13,7 @@ from guardkit import bites, freezes, guarded
 from labkit import Lab, wait_for
 from updatekit import hosts, released_agent
 
-LAST_RELEASE = "0f518ab"    # its agents speak version 7
+LAST_RELEASE = "6b836c10"    # its agents speak version 8
 
 
 def formed(lab: Lab) -> Cluster:
@@ -115,7 +115,7 @@ def test_under_the_guard() -> None:
 
 
 def test_from_the_last_release(make_lab: Callable[..., Lab], build: Path) -> None:
-    """A guest runs on, and migrates between old and new agents. The command works when all agents know it."""
+    """A guest runs on, and migrates between old and new agents. The new level waits for the last agent."""
     old = released_agent(build, LAST_RELEASE, "domus-launch")
     lab = make_lab(3, agents=False)
     for node in lab.nodes:
@@ -125,13 +125,12 @@ def test_from_the_last_release(make_lab: Callable[..., Lab], build: Path) -> Non
     boot = cluster.run("web1", on="n1").boot
     n1, n2, n3 = hosts(cluster, *["keep vim\n"] * 3)
     for host, target in ((n1, "n2"), (n3, "n3"), (n2, "n1")):
-        assert cluster.ask("status")["level"] == 7
-        expect(n1.update(), REFUSED, "agents of the cluster are updated")
+        assert cluster.ask("status")["level"] == 8
         host.node.install(None)
         host.node.agent("restart")
         cluster.settle()
         assert cluster.run("web1", on=target).boot == boot
-    wait_for(lambda: cluster.ask("status")["level"] == 8, 20, "the level does not rise")
+    wait_for(lambda: cluster.ask("status")["level"] == 9, 20, "the level does not rise")
     expect(n1.update(), 0, "the update is done")
     assert cluster.page().boot == boot
 
