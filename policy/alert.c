@@ -25,6 +25,7 @@ static const char *const alert_kind_names[ALERT_KIND_MAX] = {
 	[ALERT_CUT_OFF] = "cut-off",
 	[ALERT_FROZEN] = "frozen",
 	[ALERT_UPDATE_STOPPED] = "update-stopped",
+	[ALERT_CPU_FLAGS] = "cpu-flags",
 };
 TABLE_DEFINE(alert_kind, enum alert_kind, ALERT_KIND_MAX)
 

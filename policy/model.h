@@ -105,6 +105,7 @@ struct manner {
 	uint32_t mib_per_s, streams;	/* 0: as usual */
 	bool brakes;			/* the second try, for a guest that was too busy */
 	bool new_way;			/* it began at level 6: encrypted, unless @plain */
+	bool force;			/* also to a node that live.h objects to; since level 9 */
 };
 
 /* The last migration that came to its end. index 0: there was none. */
@@ -226,6 +227,7 @@ struct memory {
 	char snapshot[MODEL_NAME_MAX];	/* "": it belongs to none */
 	bool stands;			/* the guest was paused, and that snapshot is ordered */
 	int64_t began_us, ended_us;
+	offers host, dropped;		/* live_host and the dropped flags of its process; none: not known. Since level 9 */
 };
 
 struct guest {
@@ -251,6 +253,9 @@ struct guest {
 	uint64_t defined;		/* index at which one of its definitions changed last */
 	uint32_t layout;		/* of its process; 0: layout 1, or it has none */
 	bool reboots;			/* it is being stopped in order to start again */
+	/* Of its process (cpu_flags.h, live.h); empty without one. Since level 9 */
+	offers dropped;			/* the flags of @wants that it runs without */
+	char hypervisor[MODEL_NAME_MAX];	/* its version, if its node has been updated since; else "" */
 
 	VEC(uint32_t) sums;		/* of the files that have defined it, the present one last; since level 5 */
 	enum manager manager;		/* since level 5 */
@@ -484,6 +489,7 @@ struct pool_lock {
 struct pool_sight {
 	uint32_t node;
 	uint32_t site;			/* 0: the pool is not there */
+	bool lost;			/* of @site 0: the node has found the pool before; since level 9 */
 };
 
 struct pool {

@@ -28,6 +28,7 @@ enum alert_kind {
 	ALERT_CUT_OFF,
 	ALERT_FROZEN,
 	ALERT_UPDATE_STOPPED, /* since level 8 */
+	ALERT_CPU_FLAGS,      /* since level 9 */
 	ALERT_KIND_MAX,
 	ALERT_KIND_INVALID = -1
 };

@@ -142,7 +142,9 @@ static const struct field memory_rows[] = {
 	ROW(1, BOOL, memory, bare, ALWAYS),
 	ROW(2, I64, memory, began_us, ALWAYS),
 	ROW(3, U64, memory, bytes, ALWAYS),
+	LIST(13, memory, dropped, MODEL_OFFERS_MAX, offer_record, .since = 9),
 	ROW(4, I64, memory, ended_us, ALWAYS),
+	LIST(14, memory, host, MODEL_OFFERS_MAX, offer_record, .since = 9),
 	ROW(5, U64, memory, index, ALWAYS),
 	ROW(6, U32, memory, layout, ALWAYS),
 	ROW(7, OPTION, memory, machine, .of = &definition_record),
@@ -164,11 +166,13 @@ static const struct field guest_rows[] = {
 	TEXT(182, guest, cpu, .since = 6),
 	ROW(188, U64, guest, defined, .since = 6),
 	ENUM(12, guest, desired, DESIRED_MAX, desired_text, ALWAYS),
+	LIST(244, guest, dropped, MODEL_OFFERS_MAX, offer_record, .since = 9),
 	LIST(150, guest, facts, FACTS_MAX, fact_record, .show = show_facts),
 	LIST(151, guest, failures, FAILURES_MAX, failure_record, ALWAYS),
 	ROW(240, U32, guest, frozen_on, .since = 7),
 	ROW(102, BOOL, guest, guest_agent, .since = 4),
 	ROW(160, U32, guest, home, .since = 5),
+	TEXT(245, guest, hypervisor, .since = 9),
 	TEXT(220, guest, install.answers, .since = 6),
 	ROW(221, U32, guest, install.attempt, .since = 6),
 	TEXT(222, guest, install.disk, .since = 6),
@@ -186,6 +190,7 @@ static const struct field guest_rows[] = {
 	ENUM(170, guest, manager, MANAGER_MAX, manager_text, .since = 5),
 	LIST(232, guest, memories, MODEL_SNAPSHOTS_MAX, memory_record, .since = 6),
 	ROW(195, BOOL, guest, manner.brakes, .since = 6),
+	ROW(246, BOOL, guest, manner.force, .since = 9),
 	ROW(193, U32, guest, manner.mib_per_s, .since = 6),
 	ROW(196, BOOL, guest, manner.new_way, .since = 6),
 	ROW(192, BOOL, guest, manner.plain, .since = 6),
@@ -357,6 +362,7 @@ const struct record_type node_record = RECORD(node, node_rows);
 /* ---- storage ---- */
 
 static const struct field sight_rows[] = {
+	ROW(3, BOOL, pool_sight, lost, .since = 9),
 	ROW(1, U32, pool_sight, node, ALWAYS),
 	ROW(2, U32, pool_sight, site, ALWAYS),
 };

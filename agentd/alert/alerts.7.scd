@@ -45,6 +45,7 @@ pool-full       it is nearly full, and again when it is full
 backup-failed
 copy-stale      a replicated volume has one good copy left
 update-stopped  domus cluster update has met trouble
+cpu-flags       a guest was started without some of its CPU flags
 cut-off         the sender has had no majority for 10 s,
                 or for 60 s since its agent started
 frozen          the sender's guests stand still

@@ -122,15 +122,17 @@ int apply_pool_seen(struct model *m, const struct command *c, struct err *ret_er
 	const struct pool_sight *before;
 	struct map_iter it = { 0 };
 	const struct guest *g;
+	bool lost;
 
 	if (!p || !n || c->size > UINT32_MAX)
 		return err_set(ret_err, -ENOENT, "pool %s: no such pool, node or site", c->name);
 	before = sites_sight(p, n->id);
 	if (before && before->site == site)
 		return 0;
+	lost = before && !site && m->level >= 9;
 	drop_outdated(m, p, n->id, site);
 	note_sight(m, p, n, site, !before);
-	vec_push(&p->sights, (struct pool_sight){ n->id, site });
+	vec_push(&p->sights, (struct pool_sight){ n->id, site, lost });
 	while ((g = map_next(m->guests, &it)))
 		if (g->owner.node == n->id &&
 		    (g->state == GUEST_RUNNING || g->state == GUEST_PAUSED))

@@ -66,7 +66,11 @@ static struct guest *filled_definition(const struct guest *g)
 
 static struct memory filled_memory(const struct guest *g)
 {
-	return (struct memory){ "p", "v", 1, 1, filled_definition(g), 1, true, true, "s", true, 1, 1 };
+	struct memory s = { "p", "v", 1, 1, filled_definition(g), 1, true, true, "s", true, 1, 1, { 0 }, { 0 } };
+
+	vec_push(&s.host, (struct offered){ "accel:kvm" });
+	vec_push(&s.dropped, (struct offered){ "flag:pcid" });
+	return s;
 }
 
 static void fill_memories(struct guest *g)
@@ -104,6 +108,9 @@ static void fill_guest(struct model *m)
 	g->install = (struct installation){ INSTALL_RUNNING, 1, "p", "disk", "answers" };
 	EMPTY(g->wants);
 	vec_push(&g->wants, (struct offered){ "uefi" });
+	EMPTY(g->dropped);
+	vec_push(&g->dropped, (struct offered){ "flag:pcid" });
+	STRCPY(g->hypervisor, "7.2");
 	g->backups = mem_dup(&(struct backups){ "/b", 1, 1, 1, 1, 1, 1, 1, "/c", true, true, 1, "/d", "id", "no" }, sizeof(*g->backups));
 	fill_memories(g);
 	g->next = filled_definition(g);
@@ -154,7 +161,7 @@ static void fill_storage(struct model *m)
 	STRCPY(p->identity, "vg-uuid");
 	STRCPY(p->holders.secret, "hush");
 	EMPTY(p->sights);
-	vec_push(&p->sights, (struct pool_sight){ 1, 7 });
+	vec_push(&p->sights, (struct pool_sight){ 1, 7, true });
 	STRCPY(v->pool, "p");
 	STRCPY(v->name, "disk");
 	v->state = VOLUME_FAILED;
