@@ -43,7 +43,11 @@ struct storage *storage_new(const struct env *env, const struct children *childr
 {
 	struct storage *s = mem_new(struct storage);
 
-	s->site = (struct storage_site){ .env = *env, .children = children };
+	s->site = (struct storage_site){ .env = *env };
+	if (children) {
+		s->children = *children;
+		s->site.children = &s->children;
+	}
 	s->backends = backends;
 	s->pools = map_new(pool_free);
 	return s;

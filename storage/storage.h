@@ -203,7 +203,10 @@ struct storage_locks {
 	void *ctx;
 };
 
-/* A node's storage: its pools by name. @backends ends with NULL. @env, @children outlive it. */
+/*
+ * A node's storage: its pools by name. @backends ends with NULL and outlives it. @env and @children
+ * are copied; @children may be NULL if no backend starts a program.
+ */
 struct storage;
 struct storage *storage_new(const struct env *env, const struct children *children,
 			    const struct storage_backend *const *backends);

@@ -54,6 +54,7 @@ struct call {
 
 struct storage {
 	struct storage_site site;
+	struct children children; /* what @site points to */
 	const struct storage_backend *const *backends;
 	struct map *pools; /* name -> struct pool */
 	VEC(struct pool *) leaving;

@@ -43,12 +43,15 @@ static int set_pool(struct fixture *f, const char *path, struct err *err)
 static int setup(void **state)
 {
 	struct fixture *f = mem_new(struct fixture);
+	struct children lent;
 
 	f->loop = loop_new();
 	f->env = loop_env(f->loop);
 	f->runner = child_runner_new(f->loop);
 	f->children = child_runner_children(f->runner);
-	f->storage = storage_new(&f->env, &f->children, backends);
+	lent = f->children;
+	f->storage = storage_new(&f->env, &lent, backends);
+	explicit_bzero(&lent, sizeof(lent)); /* the storage has its own copy */
 	f->dir = kit_mkdir();
 	assert_int_equal(set_pool(f, f->dir, NULL), 0);
 	*state = f;
