@@ -44,6 +44,14 @@ void offer_add(offers *list, const char *words)
 	}
 }
 
+void offer_remove(offers *list, const char *prefix)
+{
+	size_t i = position(list, prefix);
+
+	if (i < list->n && !strncmp(list->v[i].word, prefix, strlen(prefix)))
+		vec_remove(list, i);
+}
+
 bool offer_equal(const offers *a, const offers *b)
 {
 	for (size_t i = 0; a->n == b->n && i < a->n; i++)

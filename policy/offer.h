@@ -8,6 +8,8 @@
 
 /* Adds the first MODEL_OFFERS_MAX of the @words, which spaces keep apart, to the sorted list. */
 void offer_add(offers *list, const char *words);
+/* Removes the first word that begins with @prefix, if there is one. */
+void offer_remove(offers *list, const char *prefix);
 bool offer_has(const offers *list, const char *word);
 bool offer_equal(const offers *a, const offers *b);
 /* What follows @prefix in the first word that has it; "": there is none. */

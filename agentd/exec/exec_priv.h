@@ -134,6 +134,7 @@ struct exec {
 	struct env_timer *keeper_timer;
 	struct env_timer *offers_timer;
 	int64_t offers_wait_us;
+	uint64_t offers_term;		/* the last one in which the offers were compared */
 	char own_key[STREAM_KEY_SIZE];	/* as the driver offers it */
 	struct {
 		struct command gone;	/* of the spare file that is being removed, or was last */

@@ -25,8 +25,17 @@ static void look(void *ctx)
 		x->conf.events->report(x->conf.ctx, &c);
 }
 
+/* At once in each term: until then the ledger may hold the offers from before this node's boot. */
 void offers_watch(struct exec *x)
 {
-	if (!x->offers_timer && x->conf.model->level >= 6 && x->conf.driver.ops->offers)
-		look(x);
+	const struct model *m = x->conf.model;
+
+	if (m->level < 6 || !x->conf.driver.ops->offers || !exec_may_run(x))
+		return;
+	if (x->offers_timer && x->offers_term == m->term)
+		return;
+	x->offers_term = m->term;
+	x->offers_wait_us = 0;
+	env_cancel(&x->conf.env, &x->offers_timer);
+	look(x);
 }

@@ -6,6 +6,7 @@
 #include "guest_states.h"
 #include "policy/lookup.h"
 #include "policy/guard.h"
+#include "policy/offer.h"
 
 static const char *const node_event_names[NODE_EVENT_MAX] = {
 	[NODE_EV_HERE] = "here",
@@ -118,6 +119,9 @@ static void begin_life(struct model *m, struct node *n, const struct id *incarna
 		n->guard = (struct node_guard){ 0 };
 		n->terms = (struct guard_terms){ 0 };
 	}
+	/* A boot makes a new migration key. Both ends of a migration wait until it is reported. */
+	if (another && m->level >= 9)
+		offer_remove(&n->offers, "key:");
 	/* A cluster's first entries have no level, and must apply as in version 4. */
 	if (m->level >= 4 && !id_equal(&n->incarnation, incarnation))
 		n->born = m->index;

@@ -114,6 +114,27 @@ static void test_only_some_nodes(void **state)
 	assert_non_null(strstr(a->err.text, "lacks uefi"));
 }
 
+/* The other offers are the best guess until the next report; older agents keep the key too. */
+static void test_a_boot_ends_the_migration_key(void **state)
+{
+	struct arena *a = *state;
+	const offers *offered = &model_node(a->m, 2)->offers;
+
+	for (uint32_t level = 8; level <= 9; level++) {
+		struct command report = { .kind = CMD_REPORT_OFFERS, .node = 2 };
+
+		assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = level }), 0);
+		offer_add(&report.offers, "cpu:EPYC key:old uefi");
+		assert_int_equal(order(a, report), 0);
+		arena_open(a, 7, 7);
+		assert_string_equal(offer_value(offered, "key:"), "old");
+		arena_reboot(a, 2);
+		arena_open(a, 7, 7);
+		assert_string_equal(offer_value(offered, "key:"), level == 8 ? "old" : "");
+		assert_true(offer_has(offered, "cpu:EPYC") && offer_has(offered, "uefi"));
+	}
+}
+
 static int rename_to(struct arena *a, const char *name)
 {
 	struct command c = change(a, 128, false);
@@ -142,6 +163,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_next_start, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_end_during_a_change, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_only_some_nodes, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_boot_ends_the_migration_key, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_rename_keeps_rules, setup, teardown),
 	};
 
