@@ -36,14 +36,20 @@ static void tell_problems(struct cli *cli, const char *path, const struct proble
 	print_lines(cli->io->err, buf_cstr(&out));
 }
 
-/* A file that came out empty by mistake must not take all rules away. */
-static bool removes_all(const struct model *m, const struct rules *rules, struct problems *problems)
+static bool removes_all(const struct model *m, const struct rules *rules)
 {
-	if (rules->v.n || !m->rules || !m->rules->v.n)
-		return false;
-	problem_add(problems, SEVERITY_ERROR, (struct spot){ 0 }, 0, "the file holds no rule, so all rules in force would go",
-		    "if that is meant: domus policy apply FILE --force");
-	return true;
+	return !rules->v.n && m->rules && m->rules->v.n;
+}
+
+/* The file may be empty by mistake. Returns the exit code. */
+static int judge_removal(enum policy_use use, struct problems *problems)
+{
+	bool refused = use == POLICY_OF_SITE;
+
+	problem_add(problems, refused ? SEVERITY_ERROR : SEVERITY_WARNING, (struct spot){ 0 }, 0,
+		    "the file holds no rule, so applying it removes all rules",
+		    refused ? "if that is intended, run: domus policy apply FILE" : "domus policy rollback restores them");
+	return refused ? EXIT_REFUSED : 0;
 }
 
 /* Returns the exit code. */
@@ -58,7 +64,9 @@ static int judge(const struct model *m, const struct rules *rules, enum policy_u
 	rc = policy_judge(m, rules, problems);
 	if (rc == -EINVAL)
 		return EXIT_USAGE;
-	return rc < 0 || (use == POLICY_APPLIED && removes_all(m, rules, problems)) ? EXIT_REFUSED : 0;
+	if (rc < 0)
+		return EXIT_REFUSED;
+	return use != POLICY_PLANNED && removes_all(m, rules) ? judge_removal(use, problems) : 0;
 }
 
 /* The caller frees @problems, in any case. */
@@ -269,13 +277,29 @@ static size_t count_rules(const json_t *list)
 	return n;
 }
 
+/* On a terminal, asks before all rules are removed. */
+static bool confirm_removal(struct cli *cli, const struct model *m, const struct buf *text)
+{
+	_cleanup_(problems_free) struct problems problems = { 0 };
+	struct rules *rules = NULL;
+	bool all = rules_parse(buf_cstr(text), text->len, &problems, &rules) == 0 && removes_all(m, rules);
+
+	rules_free(rules);
+	clearerr(cli->io->in);	/* the rules may have been typed, up to an end of file */
+	return !all || cli_flag(cli, OPT_FORCE) || cli_agrees(cli, "Remove all rules?");
+}
+
 static int apply(struct cli *cli, const struct model *m, const struct buf *text, const struct reply *stamp)
 {
-	json_t *diff = plan_policy_diff(m, text);
 	struct reply r;
-	int rc = cli_call(cli, METHOD_POLICY_SET, set_params(cli, buf_cstr(text)), &r);
+	json_t *diff;
+	int rc;
 
 	(void)stamp;
+	if (!confirm_removal(cli, m, text))
+		return cli_error(cli, EXIT_REFUSED, "policy apply: cancelled; the rules are unchanged");
+	diff = plan_policy_diff(m, text);
+	rc = cli_call(cli, METHOD_POLICY_SET, set_params(cli, buf_cstr(text)), &r);
 	if (rc == 0)
 		json_object_update(r.result, diff);
 	if (rc == 0 && !cli_json(cli, &r))
@@ -399,7 +423,7 @@ static int run_rollback(struct cli *cli)
 const struct cli_verb cli_policy_verbs[] = {
 	{ "check", "FILE", 1, 1, OPT(FROM) | OPT(CURRENT), "what is wrong with rules, by themselves and for this cluster", run_check, 0 },
 	{ "diff", "FILE", 1, 1, OPT(FROM) | OPT(CURRENT), "which rules would go and come", run_diff, 0 },
-	{ "apply", "FILE", 1, 1, OPT(FORCE), "follow these rules from now on", run_apply, 0 },
+	{ "apply", "FILE", 1, 1, OPT(FORCE) | OPT(YES), "follow these rules from now on", run_apply, 0 },
 	{ "show", "[VERSION]", 0, 1, OPT(CURRENT), "the rules in force, or that were", run_show, 0 },
 	{ "history", "", 0, 0, OPT(CURRENT), "the last ten, and who brought them", run_history, 0 },
 	{ "rollback", "[VERSION]", 0, 1, OPT(FORCE), "follow earlier rules again: those before, or that version", run_rollback, 0 },

@@ -194,9 +194,10 @@ With *--apply* the plan is ordered as well, unless a guest or a node has changed
 	What is wrong with the rules in a file, for this cluster too; which rules would go and come. With *--from*: for the cluster of an outline.
 	*check* judges as *apply* does, and ends with the same exit code.
 
-*policy apply* _FILE_ [*--force*]
+*policy apply* _FILE_ [*--force*] [*--yes*]
 	The cluster follows these rules from now on, in place of all others. Says how many rules come and go (in JSON *added* and *removed* list them).
-	Rules that contradict (exit code 2), a reserve that the cluster cannot keep, and a file that leaves no rule (both 4) need *--force*.
+	Rules that contradict (exit code 2) and a reserve that the cluster cannot keep (4) need *--force*.
+	A file without rules removes all rules, with a warning. On a terminal the command asks first, unless *--yes* or *--force* is given.
 
 *policy show* [_VERSION_], *policy history*, *policy rollback* [_VERSION_] [*--force*]
 	The rules in force or those of a version; the last ten versions, and who brought them; back to the version before, or to that one.

@@ -20,7 +20,8 @@ enum policy_use {
 	POLICY_TRIED,		/* a text that cannot be read; with --force every use is this one */
 	POLICY_COMPARED,	/* contradictions */
 	POLICY_PLANNED,		/* a reserve that the cluster cannot keep */
-	POLICY_APPLIED,		/* a text that takes all rules away */
+	POLICY_APPLIED,		/* nothing more, but it warns of a text that removes all rules */
+	POLICY_OF_SITE,		/* a text that removes all rules */
 };
 
 /* A policy's text from a file, with what it says about time zones; its problems, with @m's nodes and guests, are told on stderr. Returns the exit code. */

@@ -117,7 +117,7 @@ static int plan_rules(struct site_plan *p)
 
 	if (!p->site->rules)
 		return 0;
-	ret = plan_read_policy(p->cli, p->site->rules, p->model, POLICY_APPLIED, &text);
+	ret = plan_read_policy(p->cli, p->site->rules, p->model, POLICY_OF_SITE, &text);
 	if (ret && !is_well_written(&text, ret))
 		return ret;
 	if (ret) {

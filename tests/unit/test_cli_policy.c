@@ -25,7 +25,6 @@ static void test_one_verdict(void **state)
 	} rows[] = {
 		{ "apart web*\nreserve capacity for 1 node failure", 4, "\"apart\" in line 1" },
 		{ "reserve capacity for 2 node failures", 2, "the loss of 2 needs 3" },
-		{ "# nothing\n", 4, "all rules in force would go" },
 	};
 
 	(void)state;
@@ -35,6 +34,43 @@ static void test_one_verdict(void **state)
 		canned_expect(told, "plan policy - --apply", rows[i].rules, rows[i].code,
 			      rows[i].cause);
 		canned_expect(taken, "policy apply - --force", rows[i].rules, 0, "are in force");
+	}
+}
+
+static void test_no_rules_remove_all(void **state)
+{
+	static const char warning[] = "domus policy rollback restores them";
+
+	(void)state;
+	canned_expect(told, "policy check -", "# nothing\n", 0, warning);
+	canned_expect(taken, "policy apply -", "# nothing\n", 0, warning);
+	canned_expect(taken, "policy apply - --json", "\n", 0, warning);
+	canned_expect(taken, "policy apply /dev/null", NULL, 0, "0 added, 1 removed");
+}
+
+static void test_a_terminal_is_asked_first(void **state)
+{
+	static const struct {
+		const char *line, *typed;
+		int code;
+		bool asks;
+	} rows[] = {
+		{ "policy apply /dev/null", "y\n", 0, true },
+		{ "policy apply /dev/null", "\n", 4, true },
+		{ "policy apply /dev/null --yes", "\n", 0, false },
+		{ "policy apply /dev/null --force", "\n", 0, false },
+		{ "policy apply -", "apart w*\n", 0, false },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_(buf_free) struct buf all = { 0 };
+		const struct canned_run run = { .answers = rows[i].code ? told : taken,
+						.typed = rows[i].typed,
+						.in_tty = true };
+
+		assert_int_equal(canned_run(&run, rows[i].line, &all), rows[i].code);
+		assert_int_equal(strstr(buf_cstr(&all), "Remove all rules?") != NULL, rows[i].asks);
 	}
 }
 
@@ -61,6 +97,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_one_verdict),
+		cmocka_unit_test(test_no_rules_remove_all),
+		cmocka_unit_test(test_a_terminal_is_asked_first),
 		cmocka_unit_test(test_counts),
 		cmocka_unit_test(test_capacity_without_cases),
 	};
