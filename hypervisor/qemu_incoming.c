@@ -107,7 +107,6 @@ static void target_capable(void *ctx, const struct err *err, const struct json_t
 
 void qemu_listen(struct domain *d)
 {
-	qemu_words_keep(d);
 	qemu_way_set(d, false, d->restores ? listens : target_capable);
 }
 
@@ -123,7 +122,6 @@ static void target_loaded(void *ctx, const struct err *err, const struct json_t 
 		qemu_event(d, DOMAIN_EV_FAILED, "what arrived is not a guest that could go on");
 		return;
 	}
-	qemu_words_drop(d);
 	d->info.state = DOMAIN_LOADED;
 	qemu_event(d, DOMAIN_EV_LOADED, "everything is here");
 }

@@ -128,7 +128,7 @@ struct domain {
 	struct qemu_record record; /* as it stands in the run folder */
 	int pidfd;
 	int last_fdset;
-	int words; /* its standard error while it receives (qemu_words.c), or -1 */
+	int words; /* its standard error (qemu_words.c), or -1 */
 	struct loop_fd *pid_watch;
 	struct qmp_conn *qmp;
 	enum step step;
@@ -352,9 +352,12 @@ void qemu_adopt_ask(struct domain *d);
 void qemu_adopt_known(struct domain *d); /* tells found(), if that is owed */
 void qemu_adopt_check(struct qemu *q); /* tells adopted() when nothing is owed any more */
 
-/* qemu_words.c: keeps what a receiving QEMU complains of, and tells it once as DOMAIN_EV_OBJECTS. */
+/* qemu_words.c: keeps QEMU's standard error beyond its end. */
 void qemu_words_keep(struct domain *d);
+/* Tells once, as DOMAIN_EV_OBJECTS, what a receiving QEMU complains of. */
 void qemu_words_tell(struct domain *d);
+/* Appends QEMU's last error message, if there is one: less than 200 bytes. */
+void qemu_words_explain_end(struct domain *d, struct buf *out);
 void qemu_words_drop(struct domain *d);
 
 /* qemu_way.c */

@@ -228,12 +228,15 @@ int qemu_connect(struct domain *d, struct err *ret_err)
 
 static void process_ended(void *ctx, int fd, uint32_t revents)
 {
+	_cleanup_(buf_free) struct buf why = { 0 };
 	struct domain *d = ctx;
 
 	(void)fd;
 	(void)revents;
 	qemu_words_tell(d);
-	qemu_left_end(d, d->info.state == DOMAIN_ENDING ? "killed" : "its QEMU ended unexpectedly");
+	buf_str(&why, "its QEMU ended unexpectedly");
+	qemu_words_explain_end(d, &why);
+	qemu_left_end(d, d->info.state == DOMAIN_ENDING ? "killed" : buf_cstr(&why));
 }
 
 /*
@@ -279,6 +282,7 @@ int qemu_attach(struct domain *d, int pid, uint64_t start, struct err *ret_err)
 	if (r < 0)
 		return err_set(ret_err, r, "process %d: %s", pid, strerror(-r));
 	d->pidfd = fd;
+	qemu_words_keep(d);
 	d->info.pid = d->record.pid = pid;
 	d->record.start = started;
 	d->pid_watch = loop_fd_add(d->q->loop, fd, POLLIN, process_ended, d);

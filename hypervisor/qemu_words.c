@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The QEMU driver: what the target of a migration writes to its standard error. QEMU 7.2 tells
- * only there why it cannot load a guest. The launcher has made that a file in memory. */
+ * The QEMU driver: what QEMU writes to its standard error. Only there it tells why it aborts, and
+ * QEMU 7.2 why it cannot load a guest. The launcher has made that a file in memory. */
 #include "qemu_int.h"
 
 #include <string.h>
@@ -11,6 +11,7 @@
 
 void qemu_words_keep(struct domain *d)
 {
+	qemu_words_drop(d);
 	d->words = pidfd_getfd(d->pidfd, STDERR_FILENO, 0);
 }
 
@@ -21,12 +22,12 @@ void qemu_words_drop(struct domain *d)
 	d->words = -1;
 }
 
-/* The first line that is no warning has the cause; the lines after it only pass the error on. */
-static const char *find_cause(char *text)
+/* The next line of *@text that is no warning, made printable; NULL at the end. */
+static const char *next_error(char **text)
 {
 	char *line;
 
-	while ((line = strsep(&text, "\n"))) {
+	while ((line = strsep(text, "\n"))) {
 		char *rest = strncmp(line, "qemu-", 5) ? NULL : strstr(line, ": ");
 
 		for (char *p = line; *p; p++)
@@ -38,9 +39,22 @@ static const char *find_cause(char *text)
 	return NULL;
 }
 
+void qemu_words_explain_end(struct domain *d, struct buf *out)
+{
+	char text[WORDS_MAX + 1] = "", *rest = text;
+	const char *line, *last = NULL;
+
+	if (pread(d->words, text, WORDS_MAX, 0) <= 0)
+		return;
+	while ((line = next_error(&rest)))
+		last = line;
+	if (last)
+		buf_printf(out, " (its last message was \"%.160s\")", last);
+}
+
 void qemu_words_tell(struct domain *d)
 {
-	char text[WORDS_MAX + 1] = "";
+	char text[WORDS_MAX + 1] = "", *rest = text;
 	const char *cause;
 
 	if (d->info.state != DOMAIN_INCOMING || pread(d->words, text, WORDS_MAX, 0) <= 0)
@@ -49,7 +63,8 @@ void qemu_words_tell(struct domain *d)
 	/* The stream was cut off: then the cause is not on this side. */
 	if (strstr(text, "load of migration failed: Input/output error"))
 		return;
-	cause = find_cause(text);
+	/* The first error is the cause; the lines after it only pass it on. */
+	cause = next_error(&rest);
 	if (cause)
 		qemu_event(d, DOMAIN_EV_OBJECTS, cause);
 }

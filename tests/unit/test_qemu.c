@@ -277,6 +277,28 @@ static struct process process_of(const struct node *n)
 	return p;
 }
 
+/* What a QEMU writes before it aborts is told with its end, also by an agent that has adopted it. */
+static void test_last_message(void **state)
+{
+	static const char said[] = "qemu-system-x86_64: an older error\nblock.c:1: Assertion failed\nqemu: warning: late\n";
+	struct fixture *f = *state;
+	struct process process;
+	char path[64];
+	int fd;
+
+	run(&f->a);
+	process = process_of(&f->a);
+	restart_agent(&f->a);
+	adopt(&f->a);
+	snprintf(path, sizeof(path), "/proc/%d/fd/2", process.info.pid);
+	fd = open(path, O_WRONLY | O_CLOEXEC);
+	assert_int_equal(write(fd, said, strlen(said)), strlen(said));
+	close(fd);
+	kill(process.info.pid, SIGKILL);
+	assert_string_equal(wait_event(&f->a, DOMAIN_EV_GONE)->why,
+			    "its QEMU ended unexpectedly (its last message was \"block.c:1: Assertion failed\")");
+}
+
 /* A process that died while no agent lived leaves only files, and these are cleared away. */
 static void test_adopt_dead(void **state)
 {
@@ -702,6 +724,7 @@ int main(void)
 		QEMU_TEST(test_adopt_running),
 		QEMU_TEST(test_adopt_port),
 		QEMU_TEST(test_adopt_states),
+		QEMU_TEST(test_last_message),
 		QEMU_TEST(test_adopt_dead),
 		QEMU_TEST(test_disk_is_locked),
 		QEMU_TEST(test_adopt_ends_writes),
