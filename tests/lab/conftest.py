@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Fixtures of the lab tests: labs that are taken down whatever happens, and whose logs are shown when a test fails."""
+"""Fixtures of the lab tests: labs that are taken down whatever happens, and whose state is saved when a test fails."""
 
 from __future__ import annotations
 
@@ -17,11 +17,15 @@ import pytest
 sys.path[:0] = [str(Path(__file__).parent), str(Path(__file__).parent.parent)]
 
 import figures  # noqa: E402
+import labstate  # noqa: E402
+import sanitizers  # noqa: E402
 from clusterkit import Cluster  # noqa: E402
+from labcore import build_folder, labs as labs_up  # noqa: E402
 from labkit import Checker, Lab, LabError  # noqa: E402
 from vmlab import Machine, VmLab  # noqa: E402
 
 LOG_LINES = 60
+REPORTS = build_folder() / "sanitizers" / str(os.getpid())
 numbers = itertools.count(1)
 os.environ.pop("DOMUS_HOST", None)      # it names a real cluster
 
@@ -29,6 +33,7 @@ os.environ.pop("DOMUS_HOST", None)      # it names a real cluster
 def pytest_configure() -> None:
     """A terminated run ends like an interrupted one, so that its labs are taken down."""
     signal.signal(signal.SIGTERM, signal.default_int_handler)
+    sanitizers.redirect(REPORTS)
 
 
 def listed(name: str) -> set[str]:
@@ -60,11 +65,17 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
 
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
-    """Lets fixtures see how the test went."""
+    """Saves the labs of a test that failed, before any fixture repairs them; lets fixtures see how the test went."""
     outcome = yield
     report = outcome.get_result()
-    if report.failed:
-        item.stash[FAILED] = True
+    if report.when == "teardown" and (found := sanitizers.take(REPORTS)):
+        report.outcome, report.longrepr = "failed", f"{report.longreprtext}\n{found}"
+    if not report.failed:
+        return
+    item.stash[FAILED] = True
+    for lab in [Lab(name) for name in labs_up() if str(os.getpid()) in name.split("-")]:
+        saved = labstate.save(lab, f"{item.nodeid}\n\n{report.longreprtext}\n")
+        report.sections.append(("saved lab", labstate.notice(saved)))
 
 
 FAILED = pytest.StashKey[bool]()
@@ -94,7 +105,7 @@ def make_lab(request: pytest.FixtureRequest) -> Iterator[Callable[..., Lab]]:
     for lab in labs:
         if failed:
             show_logs(lab)
-        lab.down(keep_logs=failed)
+        lab.down()
 
 
 @pytest.fixture
@@ -118,8 +129,9 @@ def formed() -> Iterator[Cluster]:
         cluster = Cluster(lab)
         cluster.form()
         yield cluster
-    except BaseException:
+    except Exception:
         show_logs(lab)
+        lab.down(keep_logs=True)
         raise
     finally:
         lab.down()
@@ -132,12 +144,14 @@ def cluster(request: pytest.FixtureRequest, formed: Cluster) -> Iterator[Cluster
         formed.repair()
     except LabError:
         show_logs(formed.lab)
+        print(labstate.notice(labstate.save(formed.lab)))
         formed.rebuild()        # for the next test; this one fails, since what it found could not be put right
         raise
     checker = Checker(formed.lab).start()
     try:
         yield formed
-        assert checker.stop()["double_runs"] == []
+        twice = checker.stop()["double_runs"]
+        assert not twice, labstate.notice(labstate.save(formed.lab))
     finally:
         checker.abandon()
         formed.stop_clients()

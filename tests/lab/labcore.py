@@ -29,6 +29,7 @@ from typing import Iterator
 
 import labboard
 import labempty
+import labstate
 import labtext
 from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, end_process, is_alive, is_stopped, is_zombie, name_of,
                      parent, processes_in, read_life, send_signal, stat_fields, wait_for)
@@ -325,6 +326,11 @@ class Lab:
             raise LabError(f"there is no lab named {self.name}: try lab up 3") from error
 
     @property
+    def is_up(self) -> bool:
+        """True from `up` to `down`."""
+        return (self.folder / "config.json").exists()
+
+    @property
     def nodes(self) -> list[Node]:
         """All nodes, on or off."""
         return [Node(self, number) for number in range(1, self.config["nodes"] + 1)]
@@ -405,8 +411,12 @@ class Lab:
                      f"{node.name}: corosync does not see {len(wanted)} nodes", 0.02)
 
     def down(self, keep_logs: bool = False) -> None:
-        """Ends the lab: no process, and so no namespace, mount or link of it remains. Good when there is none, too."""
+        """Ends the lab: no process, and so no namespace, mount or link of it remains. Good when there is none, too.
+
+        With @keep_logs, which is for failures, its state is saved first (labstate.py)."""
         require_root()
+        if keep_logs and self.is_up:
+            print(labstate.notice(labstate.save(self)), file=sys.stderr, flush=True)
         with self.lock():
             self.take_down(keep_logs)
 

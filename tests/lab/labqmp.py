@@ -1,0 +1,47 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A client of QEMU's monitor."""
+
+from __future__ import annotations
+
+import json
+import socket
+
+from labproc import LabError, wait_for
+
+
+class Qmp:
+    """A QMP connection that waits for each answer; for what tests do to a QEMU themselves."""
+
+    def __init__(self, path: str, deadline_s: float = 10) -> None:
+        self.events: list[dict] = []
+        self.socket = socket.socket(socket.AF_UNIX)
+        self.socket.settimeout(deadline_s)
+        # Not there yet, or left by a process that was killed.
+        wait_for(lambda: self.socket.connect_ex(path) == 0, deadline_s, f"{path} does not answer")
+        self.file = self.socket.makefile("rw")
+        self.file.readline()
+        self.do("qmp_capabilities")
+
+    def do(self, command: str, **arguments: object) -> dict:
+        """Runs a command; events that come meanwhile are kept."""
+        self.file.write(json.dumps({"execute": command, "arguments": arguments}) + "\n")
+        self.file.flush()
+        while True:
+            line = self.file.readline()
+            if not line:
+                raise LabError(f"QEMU ended during {command}")
+            message = json.loads(line)
+            if "error" in message:
+                raise LabError(f"{command}: {message['error']['desc']}")
+            if "return" in message:
+                return message["return"]
+            self.events.append(message)
+
+    def wait_for_status(self, status: str, deadline_s: float = 20) -> None:
+        """Waits for a state such as `running`, `paused`, `shutdown`."""
+        wait_for(lambda: self.do("query-status")["status"] == status, deadline_s, f"QEMU is not {status}")
+
+    def close(self) -> None:
+        """Frees the socket for the next one: QEMU serves one connection at a time."""
+        self.file.close()
+        self.socket.close()
