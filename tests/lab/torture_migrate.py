@@ -1,13 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Migrations that are broken at random moments: torture_migrate.py MIGRATIONS SEED.
+"""Migrations that are broken at random moments: torture_migrate.py MIGRATIONS SEED [FAULT].
 
 Two guests take turns, one on a shared disk and one whose disk goes along. All is counted from outside: a client makes the guest write a counter
 to its disk, and the checker watches each QEMU. A guest is lost when it boots anew though no QEMU of it was killed, or when it does not come back.
+With FAULT each round has that fault, and counts only if the fault came in time to stop the migration.
 """
 
 from __future__ import annotations
 
 import collections
+import itertools
 import os
 import random
 import signal
@@ -18,12 +20,15 @@ from pathlib import Path
 sys.path[:0] = [str(Path(__file__).parent), str(Path(__file__).parents[1])]
 
 import figures  # noqa: E402
+import labstate  # noqa: E402
 from clusterkit import REFUSED, Cluster  # noqa: E402
 from labkit import Checker, DomusFailed, Lab, LabError, Node, lost_acknowledged, read_counter, wait_for  # noqa: E402
 
 OWN = "/var/lib/own"
+SUSPECT_S = 25      # the agent ends a QEMU that hangs for a minute: its state is saved before that
 CUT = "add table inet cut; add chain inet cut in { type filter hook input priority 0; }; add rule inet cut in tcp dport 61000-61099 "
 FAULTS = {"none": 2, "cancel": 4, "reset": 3, "drop": 2, "source-qemu": 1, "target-qemu": 3, "source-agent": 2, "target-agent": 2}
+STOPPING = ("cancel", "reset", "drop", "target-qemu")
 
 
 def own_pool(cluster: Cluster) -> None:
@@ -45,8 +50,9 @@ def copies(cluster: Cluster, pattern: str) -> list[str]:
 class Torture:
     """The rounds of one cluster, and what they have come to."""
 
-    def __init__(self, cluster: Cluster, seed: int) -> None:
+    def __init__(self, cluster: Cluster, seed: int, only: str = "") -> None:
         self.cluster = cluster
+        self.faults = {only: 1} if only else FAULTS
         self.random = random.Random(seed)
         self.lost: list[str] = []
         self.outcomes: collections.Counter[str] = collections.Counter()
@@ -87,6 +93,16 @@ class Torture:
             return None
         return guest if name == "shared" or copies(self.cluster, "local.raw") == [guest["node"]] else None
 
+    def save(self, why: str) -> None:
+        print(f"{why}; {labstate.notice(labstate.save(self.cluster.lab, why))}", flush=True)
+
+    def await_rest(self, name: str, what: str) -> dict:
+        try:
+            return wait_for(lambda: self.rests(name), SUSPECT_S, "the guest is slow to come to rest", 0.05)
+        except LabError as error:
+            self.save(f"{what}: {error}")
+        return wait_for(lambda: self.rests(name), 90, "the guest does not come to rest", 0.05)
+
     def order(self, name: str, target: Node, words: list[str]) -> None:
         """A node on which the guest was killed is closed to it for a second."""
         def taken() -> bool:
@@ -100,7 +116,7 @@ class Torture:
 
     def round(self, number: int) -> None:
         name = self.random.choice(list(self.last))
-        fault = self.random.choices(list(FAULTS), list(FAULTS.values()))[0] if number >= 4 else "none"
+        fault = self.random.choices(list(self.faults), list(self.faults.values()))[0] if number >= 4 else "none"
         words = self.random.choice([[], [], [], ["--plain"], ["--plain", "--streams", "2"]])
         source = self.cluster.node(self.cluster.guest(name)["node"])
         target = self.random.choice(self.cluster.others(source.name))
@@ -111,7 +127,7 @@ class Torture:
             began = time.monotonic()
             time.sleep(self.random.random() * self.lasts_s[name] * (fault != "none"))
             self.strike(fault, name, source, target)
-            guest = wait_for(lambda: self.rests(name), 90, "the guest does not come to rest", 0.05)
+            guest = self.await_rest(name, what)
             if fault == "none":
                 self.lasts_s[name] = (self.lasts_s[name] + (time.monotonic() - began) * 0.8) / 2
             page = client.wait_for_page(60, since=time.monotonic())
@@ -119,7 +135,10 @@ class Torture:
             raise LabError(f"{what}: {error}: {self.cluster.events(mark)}") from error
         if fault in ("reset", "drop"):
             target.exec("nft", "delete table inet cut")
+        lost = len(self.lost)
         self.judge(what, name, fault, mark, [self.last[name], *client.stop(), page])
+        if self.lost[lost:]:
+            self.save(self.lost[-1])
         self.outcomes[f"{fault} {'moved' if guest['node'] == target.name else 'stayed'}"] += 1
 
     def judge(self, what: str, name: str, fault: str, mark: int, fetches: list) -> None:
@@ -135,8 +154,10 @@ class Torture:
         self.last[name] = fetches[-1]
 
 
-def main(migrations: int, seed: int) -> int:
+def main(migrations: int, seed: int, only: str = "") -> int:
     """Returns the exit status."""
+    if only and only not in STOPPING:
+        raise SystemExit(f"FAULT is one of {', '.join(STOPPING)}")
     lab = Lab(f"torture-{os.getpid()}")
     cluster = Cluster(lab)
     signal.signal(signal.SIGTERM, signal.default_int_handler)
@@ -144,20 +165,24 @@ def main(migrations: int, seed: int) -> int:
         lab.up(3)
         cluster.form()
         checker = Checker(lab).start()
-        torture = Torture(cluster, seed)
-        for number in range(migrations):
+        torture = Torture(cluster, seed, only)
+        for number in itertools.count():
+            if (torture.outcomes[f"{only} stayed"] if only else number) >= migrations:
+                break
             torture.round(number)
             if number % 20 == 19:
-                print(f"{number + 1} migrations; lost: {torture.lost}", flush=True)
-        twice = checker.stop()["double_runs"]
+                print(f"{number + 1} migrations; {dict(torture.outcomes)}; lost: {torture.lost}", flush=True)
+        if twice := checker.stop()["double_runs"]:
+            torture.save(f"twice: {twice}")
     finally:
         cluster.stop_clients()
         lab.down(keep_logs=sys.exc_info()[0] is not None)
     print(dict(sorted(torture.outcomes.items())), f"lost: {torture.lost}", f"twice: {twice}", sep="\n")
-    figures.write(lab.build, "keep", {"torture.migrations": {"value": migrations, "unit": "migrations", "runs": 1},
-                                      "torture.lost": {"value": len(torture.lost) + len(twice), "unit": "guests, writes or double runs", "runs": 1}})
+    name = f"torture.{only}" if only else "torture"
+    figures.write(lab.build, "keep", {f"{name}.migrations": {"value": migrations, "unit": "migrations", "runs": 1},
+                                      f"{name}.lost": {"value": len(torture.lost) + len(twice), "unit": "guests, writes or double runs", "runs": 1}})
     return 1 if torture.lost or twice else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main(int(sys.argv[1]), int(sys.argv[2])))
+    sys.exit(main(int(sys.argv[1]), int(sys.argv[2]), *sys.argv[3:]))
