@@ -40,13 +40,18 @@ B := $(BUILD)$(if $(SAN),/san)
 PREFIX ?= /usr
 CC ?= cc
 PYTHON := PYTHONDONTWRITEBYTECODE=1 /usr/bin/python3
-CFLAGS ?= -O2 -g $(if $(SAN),,-D_FORTIFY_SOURCE=2)
+# An optimizer hides faults from the sanitizers: it merges the frames of the functions that it inlines.
+CFLAGS ?= $(if $(SAN),-O0 -g,-O2 -g -D_FORTIFY_SOURCE=2)
 
 WARNINGS := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvla -Werror
 # An update of a library must not break the build: Expat of Debian 13 deprecates calls that Debian 12 still needs.
 WARNINGS += -Wno-error=deprecated-declarations
 ifdef SAN
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
+# As a shared library, gcc's UBSan ignores log_path, and ASan refuses the lab's LD_PRELOAD.
+LDFLAGS += -static-libasan -static-libubsan
+export ASAN_OPTIONS ?= detect_stack_use_after_return=1
+export UBSAN_OPTIONS ?= print_stacktrace=1
 endif
 STRICT_CFLAGS := -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -fstack-protector-strong -pthread $(SANITIZE)
 Q := $(if $(V),,@)
@@ -185,9 +190,13 @@ golden: $(TESTS)
 
 check-unit: unit
 
+# Lab tests wait more than they compute. Those of one file share their lab, so they stay together.
+LABS ?= 2
+SIDE_BY_SIDE = $(if $(filter-out 1,$(LABS)),-n $(LABS) --dist loadfile)
+
 # LAB=main: those that tests/lab/main names; LAB=rest: all others.
 check-lab: all $(LAB_NEEDS)
-	@BUILD=$(abspath $(B)) LAB=$(LAB) $(PYTHON) -m pytest -q -p no:cacheprovider \
+	@BUILD=$(abspath $(B)) LAB=$(LAB) $(PYTHON) -m pytest -q -p no:cacheprovider $(SIDE_BY_SIDE) \
 		--basetemp=$(abspath $(B))/pytest $(if $K,-k "$K") tests/lab
 
 lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a)

@@ -57,16 +57,16 @@ check-vm:
 	@BUILD=$(abspath $(B)) VM_PROGRAMS='$(VM_PROGRAMS)' $(PYTHON) -m pytest -q -p no:cacheprovider \
 		--basetemp=$(abspath $(B))/pytest-vm $(if $K,-k "$K") $(VM_TESTS)
 
-#	make torture-migrate [MIGRATIONS=1000] [SEED=1]	migrations that are broken at random moments
+#	make torture-migrate [MIGRATIONS=1000] [SEED=1] [FAULT=drop]	migrations that are broken at random moments
 #	make check-slow [K=word]			lab tests that take too long for each change
 .PHONY: torture-migrate check-slow
 torture-migrate:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
-	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture_migrate.py $(or $(MIGRATIONS),1000) $(or $(SEED),1)
+	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture_migrate.py $(or $(MIGRATIONS),1000) $(or $(SEED),1) $(FAULT)
 
 check-slow:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
-	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider \
+	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider $(SIDE_BY_SIDE) \
 		--basetemp=$(abspath $(B))/pytest-slow $(if $K,-k "$K") $(wildcard tests/lab/slow_*.py)
 
 #	make torture [ROUNDS=200] [SEED=1]	five guarded nodes under random trouble

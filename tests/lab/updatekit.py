@@ -3,12 +3,14 @@
 
 from __future__ import annotations
 
-import shutil
+import fcntl
+import os
 import subprocess
 from pathlib import Path
 
 import pytest
 
+import history
 from clusterkit import Cluster
 from labkit import Node, wait_for
 
@@ -28,18 +30,18 @@ esac
 
 def released_agent(build: Path, commit: str, *helpers: str) -> Path:
     """A released agent and the programs that it starts, built once from the project's own history."""
-    folder = build / "released" / commit
-    agent = folder / "build/bin/domus-agentd"
-    if subprocess.run(["git", "-C", SOURCE, "cat-file", "-e", f"{commit}^{{commit}}"], capture_output=True, check=False).returncode:
+    if not history.has(commit):
         pytest.skip(f"the commit {commit} is not in this checkout's history")
-    if not agent.exists():
-        shutil.rmtree(folder, ignore_errors=True)
-        folder.mkdir(parents=True)
-        archive = subprocess.run(["git", "-C", SOURCE, "archive", commit], capture_output=True, check=True).stdout
-        subprocess.run(["tar", "x", "-C", folder], input=archive, check=True)
-        targets = [f"build/bin/{name}" for name in ("domus-agentd", "domus-dm", *helpers)]
-        subprocess.run(["make", "-s", "-j2", "BUILD=build", *targets], cwd=folder, check=True, stdout=subprocess.DEVNULL)
-    return agent
+    folder = build / "released" / commit
+    targets = [f"build/bin/{name}" for name in ("domus-agentd", "domus-dm", *helpers)]
+    folder.parent.mkdir(exist_ok=True)
+    with open(folder.with_suffix(".lock"), "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        if not folder.exists():
+            history.unpack(commit, folder)
+        own = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "SAN")}
+        subprocess.run(["make", "-s", "-j2", "BUILD=build", *targets], cwd=folder, env=own, check=True, stdout=subprocess.DEVNULL)
+    return folder / targets[0]
 
 
 class Host:
