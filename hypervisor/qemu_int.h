@@ -84,6 +84,7 @@ struct qemu_send {
 	int64_t deadline_us;
 	uint32_t downtime_ms; /* the limit now in force */
 	unsigned int passes;
+	uint64_t covered, pass_end;	/* bytes of memory dealt with so far; from how many on a pass counts, 0: not known yet */
 	unsigned int settle_tries, figures_tries, yanks;
 	bool paused_before;     /* by a person: then a failure leaves it paused */
 	bool ending;            /* QEMU has said completed, failed or cancelled */
@@ -366,6 +367,7 @@ void qemu_way_set(struct domain *d, bool source, qmp_done_fn *done); /* @done ha
 qmp_done_fn qemu_way_must; /* keeps the first error there */
 
 /* qemu_ladder.c: another pass over the memory begins. */
+void qemu_ladder_progress(struct domain *d, uint64_t covered_bytes);
 void qemu_ladder_pass(struct domain *d);
 
 /* qemu_carry.c */

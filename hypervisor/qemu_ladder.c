@@ -30,12 +30,33 @@ static bool has_shrunk(struct qemu_send *s)
 	return shrunk;
 }
 
+/* QEMU ends a pass early, when the rest would fit into the downtime. */
+void qemu_ladder_progress(struct domain *d, uint64_t covered_bytes)
+{
+	struct qemu_send *s = &d->send;
+
+	s->covered = covered_bytes;
+	if (!s->pass_end)
+		s->pass_end = covered_bytes + d->info.remaining_bytes / 4 * 3;
+}
+
+/* With the brake, QEMU 10 also announces a pass every 5 s in the middle of one. */
+static bool pass_is_over(struct domain *d)
+{
+	struct qemu_send *s = &d->send;
+
+	if (d->way.brakes && (!s->pass_end || s->covered < s->pass_end))
+		return false;
+	s->pass_end = 0;
+	return true;
+}
+
 void qemu_ladder_pass(struct domain *d)
 {
 	struct qemu_send *s = &d->send;
 	bool shrunk;
 
-	if (++s->passes % PASSES_PER_RUNG ||
+	if (!pass_is_over(d) || ++s->passes % PASSES_PER_RUNG ||
 	    (s->braked && d->info.total_ms - s->rung_ms < BRAKED_RUNG_MS))
 		return;
 	s->rung_ms = d->info.total_ms;

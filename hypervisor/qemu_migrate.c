@@ -48,6 +48,7 @@ static void read_progress(struct domain *d, const struct json_t *data)
 		d->info.sent_bytes = qmp_u64(ram, "transferred");
 		d->info.total_bytes = qmp_u64(ram, "total");
 		d->info.remaining_bytes = qmp_u64(ram, "remaining");
+		qemu_ladder_progress(d, d->info.sent_bytes + qmp_u64(ram, "duplicate") * qmp_u64(ram, "page-size"));
 	}
 	d->info.total_ms = (uint32_t)qmp_u64(data, "total-time");
 	d->info.downtime_ms = (uint32_t)qmp_u64(data, "downtime");

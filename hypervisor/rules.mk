@@ -11,7 +11,7 @@ MANUALS += hypervisor/hypervisor.7.scd
 hypervisor.adapters += qemu_keep.c qemu_visit.c qemu_ping.c qemu_usage.c
 hypervisor.units += keys
 hypervisor.adapters += qemu_change.c qemu_wire.c qemu_state.c qemu_offers.c
-hypervisor.units += machines
+hypervisor.units += machines qemu_ladder
 MANUALS += hypervisor/guest.5.scd
 
 hypervisor.adapters += qemu_home.c qemu_lend.c qemu_way.c qemu_ladder.c qemu_carry.c stream_cut.c qemu_relay.c qemu_slice.c
