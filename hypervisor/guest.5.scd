@@ -129,7 +129,19 @@ The *layout* is the machine that a process was started with. Layout 1 has no por
 
 A new guest gets the best model that all nodes offer completely, with the flags against Spectre that all have. It keeps that model, and runs only on nodes that offer it. *cpu=best* chooses anew, for instance after an older node has joined. Guests of earlier versions keep Nehalem, and so do new ones while a node has never reported.
 
-*cpu* may also name any model of QEMU, such as "host" or "Haswell,+aes". A node that lacks such a model, or a bridge, is named in a warning and is still tried. A node that lacks UEFI, a TPM or the machine type gets no such guest. *node show --json* lists what a node *offers*.
+A new host kernel can stop offering a flag. If no running node offers it, the guest is started without that flag, and the alert _cpu-flags_ says so. *guest show* lists the flag as dropped until the guest stops; the definition keeps it.
+
+A node without KVM offers only old models, so all new guests get such a model. Systems that need x86-64-v3 do not boot on it, and *guest install* warns of that. *cpu=Haswell* gives one guest a newer model.
+
+*cpu* may also name any model of QEMU, such as "host" or "Haswell,+aes". A node that lacks such a model, or a bridge, is named in a warning, and the guest may still start there. A node that lacks UEFI, a TPM or the machine type gets no such guest. *node show --json* lists what a node *offers*.
+
+A running guest, or its saved memory, moves only to a node that has:
+
+- the same accelerator and the same CPU vendor;
+- the same or a newer QEMU than the guest's process;
+- for a guest with its own *cpu*: that whole model and the features added to it, or else every CPU feature of the guest's present node. "host" and "max" always need every feature.
+
+This holds for *guest migrate*, drains, balancing, failback, updates and Pacemaker's migrations. *domus why* and *domus plan* name what a node lacks. What a node has not reported counts as compatible. *guest migrate --force* overrides the check. A cold start, such as the recovery after a node's loss, may go to any vendor.
 
 # STATE
 

@@ -11,6 +11,11 @@
 const char *const offers_flags[] = { "pcid", "spec-ctrl", "stibp",    "ssbd",      "md-clear",
 				     "ibpb", "amd-stibp", "amd-ssbd", "virt-ssbd", NULL };
 
+/* A host kernel may stop offering these on AMD, which has flags of its own for what it needs. */
+static const char *const intel_spellings[] = { "spec-ctrl", "stibp", "ssbd", "md-clear" };
+
+#define OLDEST_WITH_V3 "Haswell"
+
 /* The newest first. AMD's hosts can run Intel's older models too. */
 static const char *const models[] = {
 	"GraniteRapids",      "SapphireRapids", "EPYC-Genoa", "Icelake-Server", "Cooperlake",
@@ -35,15 +40,31 @@ static bool best_model(offers_has_fn *has, const void *ctx, struct buf *out)
 	return false;
 }
 
+static bool is_intel_spelling(const char *flag)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(intel_spellings); i++)
+		if (strcmp(flag, intel_spellings[i]) == 0)
+			return true;
+	return false;
+}
+
+bool offers_cpu_has_v3(const char *cpu)
+{
+	for (size_t i = 0; i == 0 || strcmp(models[i - 1], OLDEST_WITH_V3) != 0; i++)
+		if (strncmp(cpu, models[i], strlen(models[i])) == 0)
+			return true;
+	return false;
+}
+
 void offers_best_cpu(offers_has_fn *has, const void *ctx, char ret[static OFFERS_CPU_MAX])
 {
 	_cleanup_(buf_free) struct buf cpu = { 0 };
-	bool found = best_model(has, ctx, &cpu);
+	bool found = best_model(has, ctx, &cpu), amd = has(ctx, "vendor:AuthenticAMD");
 	char word[64];
 
 	for (const char *const *flag = offers_flags; found && *flag; flag++) {
 		snprintf(word, sizeof(word), "flag:%s", *flag);
-		if (has(ctx, word))
+		if (has(ctx, word) && !(amd && is_intel_spelling(*flag)))
 			buf_printf(&cpu, ",+%s", *flag);
 	}
 	mem_strcpy(ret, OFFERS_CPU_MAX, buf_cstr(&cpu));

@@ -3,6 +3,8 @@
  *
  *	cpu:MODEL    QEMU can offer this model here with all its features
  *	flag:NAME    the same of a flag against Spectre and its kin
+ *	vendor:NAME  of the CPU that a guest with the model "host" or "max" sees
+ *	feature:NAME each feature of that CPU, but for the details of nested VMX
  *	key:BASE64   see stream_key.h
  *	qemu:MAJOR.MINOR, accel:kvm or tcg, machine:NAME, bridge:NAME, uefi, tpm */
 #ifndef DOMUS_HYPERVISOR_OFFERS_H
@@ -17,11 +19,13 @@ extern const char *const offers_flags[]; /* NULL ends them */
 typedef bool offers_has_fn(const void *ctx, const char *word);
 /* The newest model that @has admits, with the flags that it admits; "": none. */
 void offers_best_cpu(offers_has_fn *has, const void *ctx, char ret[static OFFERS_CPU_MAX]);
+/* Whether a result of offers_best_cpu has the instructions of x86-64-v3. */
+bool offers_cpu_has_v3(const char *cpu);
 
 /* Each appends words with a space behind. @cpu is the model for a @spec that names none, or "". */
 void offers_needed(const struct guest_spec *spec, const char *cpu, struct buf *out);
 /*
- * These keep no guest from a node: a bridge may have been made a moment ago, and QEMU runs a model
+ * These keep no start from a node: a bridge may have been made a moment ago, and QEMU runs a model
  * without the features that the host lacks.
  */
 void offers_wished(const struct guest_spec *spec, struct buf *out);

@@ -3,6 +3,7 @@
 #include "offers.h"
 #include "qemu_int.h"
 
+#include <ctype.h>
 #include <jansson.h>
 #include <linux/ethtool.h>
 #include <linux/sockios.h>
@@ -13,6 +14,21 @@
 
 enum { MODELS = 1, FLAGS, VERSION, MACHINES };
 
+/* The 80 details of nested VMX would crowd other words out of a node's record. */
+static void put_host_cpu(const json_t *props, struct buf *out)
+{
+	const char *vendor = qmp_str(props, "vendor"), *name;
+	json_t *value;
+
+	buf_str(out, "vendor:");
+	for (const char *c = vendor; *c; c++)
+		buf_char(out, isalnum((unsigned char)*c) ? *c : '_');
+	buf_char(out, ' ');
+	json_object_foreach((json_t *)props, name, value)
+		if (json_is_true(value) && spec_name_ok(name) && strncmp(name, "vmx-", 4) != 0)
+			buf_printf(out, "feature:%s ", name);
+}
+
 static void put_answer(const struct qmp_msg *msg, struct buf *out)
 {
 	const json_t *flags = qmp_object(qmp_object(msg->data, "model"), "props"), *item;
@@ -21,6 +37,8 @@ static void put_answer(const struct qmp_msg *msg, struct buf *out)
 	for (const char *const *flag = offers_flags; msg->id == FLAGS && *flag; flag++)
 		if (json_is_true(json_object_get(flags, *flag)))
 			buf_printf(out, "flag:%s ", *flag);
+	if (msg->id == FLAGS && flags)
+		put_host_cpu(flags, out);
 	if (msg->id == VERSION)
 		buf_printf(out, "qemu:%u.%u ",
 			   (unsigned)qmp_u64(qmp_object(msg->data, "qemu"), "major"),

@@ -28,11 +28,17 @@ void planner_node(struct planner *p, uint32_t id);
  * follows the rules in force there.
  */
 void planner_follow(struct planner *p, const struct model *m, int64_t now_us);
+/*
+ * A guest with a process or with saved memory goes only where live_check allows. Below LIVE_LEVEL that holds only after this call, which
+ * policy/apply must not make: it has to judge as older agents do.
+ */
+void planner_check_live(struct planner *p);
 
 struct place_wish {
 	uint32_t only;		/* no other node; 0: any */
 	uint32_t avoid;		/* not this one; 0: none */
 	bool anew;		/* what happened to it on nodes does not count */
+	bool force;		/* a node that live_check objects to is the last choice, and not out */
 };
 
 /*

@@ -50,3 +50,5 @@ policy.units += ha_update
 test_ha_update.may := arena
 policy.units += apply_template
 test_apply_template.may := arena
+policy.units += live
+test_live.may := arena

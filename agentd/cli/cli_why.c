@@ -16,6 +16,7 @@ static void stand(const struct model *m, const char *guest, place_candidates *re
 {
 	struct planner *p = planner_new(m, m->rules, m->time_us);
 
+	planner_check_live(p);
 	planner_explain(p, guest, &(struct place_wish){ 0 }, ret);
 	planner_free(p);
 }

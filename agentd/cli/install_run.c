@@ -221,9 +221,43 @@ static int start(struct install *in)
 	return ret;
 }
 
+/* From version 10 on these need x86-64-v3. An older database does not know the version. */
+static bool may_need_v3(const struct install *in)
+{
+	static const char *const distros[] = { "rhel", "centos", "rocky", "almalinux", "ol" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(distros); i++)
+		if (is(in->system, "distro", distros[i]))
+			return true;
+	return false;
+}
+
+static void warn_of_old_cpu(struct install *in, const json_t *old)
+{
+	const char *node = cli_str(old, "node"), *model = cli_str(old, "model");
+
+	if (!old || (!*node && !may_need_v3(in)))
+		return;
+	cli_error(in->cli, 0,
+		  "warning: %s gets the CPU model %.*s, the best that %s offers; systems that need "
+		  "x86-64-v3, such as Rocky Linux 10, do not boot on it",
+		  in->name, (int)strcspn(model, ","), model, *node ? node : "any node");
+}
+
+static int define(struct install *in)
+{
+	struct reply r;
+	int ret = cli_call(in->cli, METHOD_GUEST_DEFINE, json_pack("{s:O}", "spec", in->spec), &r);
+
+	if (ret == 0)
+		warn_of_old_cpu(in, json_object_get(r.result, "old_cpu"));
+	reply_clear(&r);
+	return ret;
+}
+
 int install_run(struct install *in)
 {
-	int ret = install_order(in, METHOD_GUEST_DEFINE, json_pack("{s:O}", "spec", in->spec));
+	int ret = define(in);
 
 	if (ret)
 		return ret;

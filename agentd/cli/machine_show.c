@@ -105,6 +105,8 @@ void machine_show(struct cli *cli, const json_t *g)
 	show_devices(cli, "net", json_object_get(spec, "nics"));
 	machine_pending(g, &pending);
 	machine_lines(cli, "next start", &pending);
+	json_array_foreach(json_object_get(g, "dropped_flags"), i, lack)
+		show_linef(cli, "dropped", "%s, until it stops", json_string_value(lack) ?: "");
 	json_array_foreach(json_object_get(g, "lacking"), i, lack)
 		show_linef(cli, "lacking", "%s on %s", cli_str(lack, "what"),
 			   cli_str(lack, "node"));

@@ -127,6 +127,8 @@ static void answer(struct call *call, uint64_t index)
 	if (g)
 		definition_lacking_json(m, g, j);
 	jsonw_kv_str(j, "name", call->params.name);
+	if (g)
+		definition_old_cpu_json(m, g, j);
 	jsonw_object_end(j);
 	call_answer(call);
 }

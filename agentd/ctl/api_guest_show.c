@@ -207,12 +207,26 @@ static void company_json(const struct model *m, const struct guest *g, struct js
 	vec_free(&all);
 }
 
+static void dropped_flags_json(const struct guest *g, struct jsonw *j)
+{
+	const struct offered *o;
+
+	if (!g->dropped.n)
+		return;
+	jsonw_key(j, "dropped_flags");
+	jsonw_array(j);
+	vec_each(o, &g->dropped)
+		jsonw_str(j, o->word);
+	jsonw_array_end(j);
+}
+
 static void machine_json(const struct model *m, const struct guest *g, struct jsonw *j)
 {
 	jsonw_kv_bool(j, "changeable", m->level >= 6);
 	jsonw_kv_bool(j, "changing", g->change.now != NULL);
 	jsonw_kv_str(j, "change_failed", g->change.failed[0] ? g->change.failed : NULL);
 	jsonw_kv_str(j, "default_cpu", g->cpu[0] ? g->cpu : "Nehalem");
+	dropped_flags_json(g, j);
 	definition_lacking_json(m, g, j);
 	jsonw_kv_u64(j, "layout", g->layout ?: g->owner.node != 0);
 	jsonw_kv_str(j, "next_default_cpu", (g->next ?: g)->cpu[0] ? (g->next ?: g)->cpu : "Nehalem");

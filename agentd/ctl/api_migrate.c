@@ -1,15 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * guest.migrate, and the differences between two nodes that are known before QEMU meets them. The planner
- * names the others: memory, and the processor model and the devices that the guest needs. */
+ * guest.migrate. Where a node is named and cannot take the guest, the refusal says what to do instead. */
 #include "api_priv.h"
-#include "definitions.h"
 
 #include "policy/carry.h"
-#include "policy/offer.h"
+#include "policy/live.h"
 #include "policy/sites.h"
-
-#include <stdio.h>
-#include <string.h>
 
 struct ends {
 	const struct model *m;
@@ -17,47 +12,15 @@ struct ends {
 	const struct node *from, *to;
 };
 
-static int check_hypervisor(const struct ends *e, struct err *ret_err)
+static int check_live(const struct ends *e, struct err *ret_err)
 {
-	const char *here = offer_value(&e->from->offers, "qemu:"),
-		   *there = offer_value(&e->to->offers, "qemu:");
+	struct live_verdict v = live_check(e->m, e->g, e->to);
 
-	if (*there && strverscmp(there, here) < 0)
-		return err_set(ret_err, -EINVAL,
-			       "%s has QEMU %s, and %s the older %s: update it, or add --force",
-			       e->from->name, here, e->to->name, there);
-	here = offer_value(&e->from->offers, "accel:");
-	there = offer_value(&e->to->offers, "accel:");
-	if (*here && *there && strcmp(here, there))
-		return err_set(ret_err, -EINVAL,
-			       "%s runs guests with %s, and %s with %s: stop %s and start it there",
-			       e->from->name, here, e->to->name, there, e->g->name);
-	return 0;
-}
-
-/* A guest with the host's own processor needs all that its host offers. */
-static int check_processor(const struct ends *e, struct err *ret_err)
-{
-	_cleanup_(spec_freep) struct guest_spec *spec = definition_spec(e->g);
-	const struct offered *o;
-	char model[80];
-	bool all;
-
-	if (!spec || !spec->cpu || !e->to->offers.n)
+	if (!v.fault)
 		return 0;
-	snprintf(model, sizeof(model), "cpu:%.*s", (int)strcspn(spec->cpu, ","), spec->cpu);
-	all = !strcmp(model, "cpu:host") || !strcmp(model, "cpu:max");
-	vec_each(o, &e->from->offers) {
-		bool used = all ? !strncmp(o->word, "cpu:", 4) || !strncmp(o->word, "flag:", 5)
-				: !strcmp(o->word, model);
-
-		if (used && !offer_has(&e->to->offers, o->word))
-			return err_set(ret_err, -EINVAL,
-				       "%s runs with %s, and %s lacks %s: stop it and start it "
-				       "there, or add --force",
-				       e->g->name, model, e->to->name, o->word);
-	}
-	return 0;
+	return err_set(ret_err, -EINVAL,
+		       "%s cannot go from %s to %s: %s; stop it and start it there, or add --force",
+		       e->g->name, e->from->name, e->to->name, live_text(&v).text);
 }
 
 static int check_storage(const struct ends *e, bool with_disks, struct err *ret_err)
@@ -89,7 +52,7 @@ static int check_ends(const struct ends *e, const struct command *c, struct err 
 			       "cannot migrate that guest any more");
 	if (e->m->level < 6 || !e->from || !e->to || e->from == e->to)
 		return 0;
-	if (!c->ok && (check_hypervisor(e, ret_err) < 0 || check_processor(e, ret_err) < 0))
+	if (!c->ok && check_live(e, ret_err) < 0)
 		return -EINVAL;
 	return check_storage(e, c->with_disks || carry_is_wanted(e->m, e->g), ret_err);
 }

@@ -3,6 +3,7 @@
 #include "definitions.h"
 
 #include "hypervisor/offers.h"
+#include "policy/cpu_flags.h"
 #include "policy/offer.h"
 
 #include <string.h>
@@ -104,6 +105,19 @@ static const char *remedy(const char *word)
 	return !strcmp(word, "tpm") ? " (apt-get install swtpm)" : "";
 }
 
+/* A flag that all nodes have lost must not make a guest unchangeable. */
+static const char *lacking_for_good(const struct model *m, const struct node *n,
+				    const offers *wants)
+{
+	const struct offered *want;
+
+	vec_each(want, wants)
+		if (n->offers.n && !offer_has(&n->offers, want->word) &&
+		    !cpu_flags_may_drop(m, want->word))
+			return want->word;
+	return NULL;
+}
+
 int definition_check_offers(const struct model *m, const struct guest *definition,
 			    struct err *ret_err)
 {
@@ -112,7 +126,7 @@ int definition_check_offers(const struct model *m, const struct guest *definitio
 	int r = 0;
 
 	while ((n = next_host(m, &it))) {
-		const char *word = offer_lacking(n, &definition->wants);
+		const char *word = lacking_for_good(m, n, &definition->wants);
 
 		if (!word)
 			return 0;
@@ -148,4 +162,44 @@ void definition_lacking_json(const struct model *m, const struct guest *g, struc
 	}
 	jsonw_array_end(j);
 	vec_free(&wished);
+}
+
+static bool node_offers(const void *node, const char *word)
+{
+	return offer_has(&((const struct node *)node)->offers, word);
+}
+
+/* A node that offers no model with x86-64-v3, though another node does; or NULL. */
+static const struct node *node_with_old_cpu(const struct model *m)
+{
+	const struct node *n, *old = NULL;
+	struct map_iter it = { 0 };
+	bool any_new = false;
+
+	while ((n = next_host(m, &it))) {
+		char best[OFFERS_CPU_MAX];
+
+		offers_best_cpu(node_offers, n, best);
+		if (offers_cpu_has_v3(best))
+			any_new = true;
+		else if (!old)
+			old = n;
+	}
+	return any_new ? old : NULL;
+}
+
+void definition_old_cpu_json(const struct model *m, const struct guest *g, struct jsonw *j)
+{
+	const struct guest *definition = g->next ?: g;
+	_cleanup_(spec_freep) struct guest_spec *spec = definition_spec(definition);
+	const struct node *n;
+
+	if (!spec || spec->cpu || offers_cpu_has_v3(definition->cpu))
+		return;
+	n = node_with_old_cpu(m);
+	jsonw_key(j, "old_cpu");
+	jsonw_object(j);
+	jsonw_kv_str(j, "model", definition->cpu[0] ? definition->cpu : "Nehalem");
+	jsonw_kv_str(j, "node", n ? n->name : NULL);
+	jsonw_object_end(j);
 }

@@ -19,5 +19,10 @@ int definition_check_offers(const struct model *m, const struct guest *definitio
 			    struct err *ret_err);
 /* The key "lacking": [{node, what}], for each node that lacks something for the guest's next start. */
 void definition_lacking_json(const struct model *m, const struct guest *g, struct jsonw *j);
+/*
+ * The key "old_cpu": {model, node}, if the guest has the cluster's model and that lacks x86-64-v3.
+ * @node is one that keeps the model so old, or null if no node has a better one.
+ */
+void definition_old_cpu_json(const struct model *m, const struct guest *g, struct jsonw *j);
 
 #endif

@@ -324,6 +324,7 @@ struct machine {
 	struct domain_args args;
 	const char *formats[SPEC_DRIVES_MAX];
 	bool shared[SPEC_DRIVES_MAX];
+	char cpu[sizeof(((struct guest *)0)->cpu)];
 };
 void machine_describe(const struct exec *x, const struct guest *g, const struct guest_spec *spec, char *const *paths, struct machine *ret);
 /* The slot of the drive in which @g has that volume; -1: none. */

@@ -3,6 +3,7 @@
 #include "exec_priv.h"
 
 #include "policy/text.h"
+#include "policy/cpu_flags.h"
 #include "policy/guard.h"
 
 #include <stdlib.h>
@@ -75,8 +76,9 @@ void machine_describe(const struct exec *x, const struct guest *g, const struct 
 {
 	const struct spec_disk *drive;
 
+	cpu_flags_model(g, ret->cpu);
 	ret->args = (struct domain_args){
-		.spec = spec, .layout = g->layout, .cpu = g->cpu[0] ? g->cpu : NULL, .unlocked = guard_left_frozen(x->conf.model, g),
+		.spec = spec, .layout = g->layout, .cpu = g->cpu[0] ? ret->cpu : NULL, .unlocked = guard_left_frozen(x->conf.model, g),
 		.disk_paths = (const char *const *)paths, .disk_formats = ret->formats, .disk_shared = ret->shared,
 	};
 	for (size_t i = 0; (drive = spec_volume(spec, i)); i++) {

@@ -6,9 +6,12 @@
 #include "base/saved.h"
 
 #include "keys.h"
+#include "outline_offers.h"
 #include "policy/apply.h"
 #include "policy/lang/lang.h"
+#include "policy/live.h"
 #include "policy/lookup.h"
+#include "policy/records.h"
 #include "policy/text.h"
 
 #include <stdlib.h>
@@ -25,6 +28,7 @@
 #define TIME  KEY_NUMBER, 0, TIME_MAX
 #define SITE  KEY_NUMBER, 0, UINT32_MAX
 #define FLAG  KEY_BOOL, 0, 0
+#define WORDS KEY_ARRAY, 0, MODEL_OFFERS_MAX
 
 struct reading {
 	struct model *m;
@@ -159,6 +163,7 @@ static const struct key node_keys[] = {
 	{ "guard_ring_ms", COUNT, false },
 	{ "guard_watchdog_s", COUNT, false },
 	{ "facts", KEY_OBJECT, 0, FACTS_MAX, false },
+	{ "offers", WORDS, false },
 	{ 0 },
 };
 
@@ -226,7 +231,8 @@ static int read_node(struct reading *r, json_t *item, void *owner)
 		return FAULT(r, "another node has this \"name\" or \"id\"");
 	read_guard(item, &n);
 	put_node(r, mem_dup(&n, sizeof(n)));
-	return read_facts(r, item, &model_node(r->m, n.id)->facts);
+	return read_facts(r, item, &model_node(r->m, n.id)->facts)
+		       ?: outline_node_offers_in(item, model_node(r->m, n.id), r->err);
 }
 
 /* ---- pools and disks ---- */
@@ -340,6 +346,11 @@ static const struct key guest_keys[] = {
 	{ "last_move", KEY_OBJECT, 0, INT32_MAX, false },
 	{ "facts", KEY_OBJECT, 0, FACTS_MAX, false },
 	{ "needs", KEY_OBJECT, 0, MODEL_NEEDS_MAX, false },
+	{ "cpu", KEY_TEXT, 0, LIVE_CPU_MAX - 1, false },
+	{ "wants", WORDS, false },
+	{ "dropped", WORDS, false },
+	{ "hypervisor", NAME, false },
+	{ "saved", KEY_OBJECT, 0, INT32_MAX, false },
 	{ 0 },
 };
 static const struct key failure_keys[] = {
@@ -447,6 +458,26 @@ static int read_state(struct reading *r, json_t *item, struct guest *g)
 	return 0;
 }
 
+/* Saved memory gets a made-up volume, which a plan never deletes, and the guest's own definition. */
+static int read_offers(struct reading *r, json_t *item, struct guest *g)
+{
+	struct volume *v;
+
+	if (outline_guest_offers_in(item, g, r->err) < 0)
+		return -EINVAL;
+	if (!json_object_get(item, "saved"))
+		return 0;
+	v = add_disk(r, g, "(outline)");
+	v->holders = 1;
+	g->volumes.n--;
+	g->saved =
+		mem_dup(&(struct memory){ .machine = mem_dup(g, sizeof(*g)) }, sizeof(*g->saved));
+	record_own(&definition_record, g->saved->machine);
+	STRCPY(g->saved->pool, v->pool);
+	STRCPY(g->saved->volume, v->name);
+	return outline_saved_offers_in(json_object_get(item, "saved"), g->saved, r->err);
+}
+
 static int read_guest(struct reading *r, json_t *item, void *owner)
 {
 	const char *name = key_text(item, "name", "");
@@ -472,7 +503,7 @@ static int read_guest(struct reading *r, json_t *item, void *owner)
 	if (read_state(r, item, g) < 0 || read_past(r, item, g) < 0 ||
 	    read_facts(r, item, &g->facts) < 0 || read_needs(r, item, g) < 0)
 		return -EINVAL;
-	return read_disks(r, item, g);
+	return read_disks(r, item, g) ?: read_offers(r, item, g);
 }
 
 /* ---- the whole ---- */

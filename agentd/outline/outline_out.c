@@ -3,6 +3,7 @@
 #include "outline.h"
 
 #include "base/jsonw.h"
+#include "outline_offers.h"
 #include "policy/device.h"
 #include "policy/lookup.h"
 #include "policy/sites.h"
@@ -169,7 +170,7 @@ static void pools_out(struct jsonw *j, const struct model *m)
 		jsonw_array_end(j);
 }
 
-static void guest_out(struct jsonw *j, const struct model *m, const struct guest *g)
+static void guest_out(struct jsonw *j, const struct model *m, const struct guest *g, offers *common)
 {
 	enum guest_state state = settled(g);
 	bool placed = g->owner.node && state != GUEST_STOPPED;
@@ -203,10 +204,11 @@ static void guest_out(struct jsonw *j, const struct model *m, const struct guest
 		jsonw_kv_i64(j, "since_us", guest_placed_us(g));
 	jsonw_kv_str(j, "state", guest_state_text(state));
 	jsonw_kv_u64(j, "vcpus", g->vcpus);
+	outline_guest_offers_out(j, g, common);
 	jsonw_object_end(j);
 }
 
-static void node_out(struct jsonw *j, const struct node *n)
+static void node_out(struct jsonw *j, const struct node *n, const offers *common)
 {
 	jsonw_object(j);
 	jsonw_kv_u64(j, "cpus", n->cpus);
@@ -221,6 +223,7 @@ static void node_out(struct jsonw *j, const struct node *n)
 	jsonw_kv_u64(j, "id", n->id);
 	jsonw_kv_u64(j, "memory_mib", n->memory_mib);
 	jsonw_kv_str(j, "name", n->name);
+	outline_node_offers_out(j, n, common);
 	jsonw_kv_bool(j, "ruled", n->ruled && !n->drain);
 	jsonw_kv_i64(j, "since_us", n->since_us);
 	jsonw_kv_str(j, "state", node_state_text(n->state));
@@ -231,6 +234,7 @@ static void cluster_out(const struct model *m, const struct map *listed, const s
 {
 	struct jsonw j = jsonw_begin(out);
 	struct map_iter guests = { 0 }, nodes = { 0 };
+	offers common = outline_common_offers(m);
 	const struct guest *g;
 	const struct node *n;
 
@@ -242,9 +246,9 @@ static void cluster_out(const struct model *m, const struct map *listed, const s
 	jsonw_key(&j, "guests");
 	jsonw_array(&j);
 	while ((g = map_next(listed, &guests)))
-		guest_out(&j, m, g);
+		guest_out(&j, m, g, &common);
 	if (extra)
-		guest_out(&j, m, extra);
+		guest_out(&j, m, extra, &common);
 	jsonw_array_end(&j);
 	jsonw_kv_u64(&j, "index", m->index);
 	if (m->level >= 5)	/* so that older programs read what they can judge */
@@ -252,7 +256,7 @@ static void cluster_out(const struct model *m, const struct map *listed, const s
 	jsonw_key(&j, "nodes");
 	jsonw_array(&j);
 	while ((n = map_next(m->nodes, &nodes)))
-		node_out(&j, n);
+		node_out(&j, n, &common);
 	jsonw_array_end(&j);
 	if (m->policies.n)
 		jsonw_kv_str(&j, "policy", m->policies.v[m->policies.n - 1].text);
@@ -260,6 +264,7 @@ static void cluster_out(const struct model *m, const struct map *listed, const s
 	jsonw_kv_i64(&j, "time_us", m->time_us);
 	jsonw_kv_u64(&j, "version", 1);
 	jsonw_object_end(&j);
+	vec_free(&common);
 }
 
 void outline_out(const struct model *m, struct buf *out)

@@ -100,13 +100,14 @@ specifications and nothing that is under way. "?" marks members that may be left
 	{"format":"domus-outline", "version":1, cluster?, index?, time_us?, policy?, level?, disarmed?, nodes:[...], pools?:[...], guests:[...]}
 
 A node
-	{name, memory_mib, id?, cpus?, state?, ruled?, since_us?, fenced_by?, facts?, guard_lease_ms?, guard_ring_ms?, guard_disk_ms?, guard_watchdog_s?}.
+	{name, memory_mib, id?, cpus?, state?, ruled?, since_us?, fenced_by?, facts?, guard_lease_ms?, guard_ring_ms?, guard_disk_ms?, guard_watchdog_s?, offers?}.
 	_state_ is online (the default), maintenance, away, lost, fenced or arbiter. _ruled_: a rule and not a person keeps it in maintenance. Without _fenced_by_ and _guard_lease_ms_ a
 	person has to confirm that the node is off.
 
 A guest
 	{name, memory_mib, vcpus?, desired?, state?, node?, since_us?, facts?, needs?, restart_max?, restart_window_s?, ran?, guest_agent?, ready?, qcow2_disks?,
-	last_node?, home?, manager?, disks?:[{pool, site?}], failed_moves?:[{node, until_us}], failures?:[{node, time_us, start}], last_move?:{total_ms, downtime_ms}}.
+	last_node?, home?, manager?, disks?:[{pool, site?}], failed_moves?:[{node, until_us}], failures?:[{node, time_us, start}], last_move?:{total_ms, downtime_ms},
+	cpu?, wants?, dropped?, hypervisor?, saved?:{cpu?, host?, dropped?}}.
 	_state_ is running (the default for a guest with a node), paused, io-error, stopped (the default for others), recovering or held. What is under way is written as
 	what it will be. _desired_ is running (the default), stopped or paused.
 
@@ -114,6 +115,9 @@ A pool
 	{name, seen:[{node, site}]}. A replicated pool also has holders:[{node}], and a disk of it may name a node as _stale_.
 	Only pools that are not the same on all nodes are listed, and only their _disks_. Nodes with equal _site_ share one folder or
 	volume group; 0 means that the node lacks the pool. A guest runs only on nodes that have the sites of its disks.
+
+_offers_, _wants_, _dropped_ and _host_ are arrays of words as *node show* lists them, such as "vendor:GenuineIntel" or "flag:pcid". Words that all nodes offer are left out.
+_cpu_ is the guest's own model, _hypervisor_ the version of its QEMU if that is not its node's, and _host_ what the node offered on which the memory was _saved_.
 
 _facts_ are {name:value}: true, false, a whole number, or a text as *domus node set* takes it. _needs_ are {name:number}. _policy_ is the text of the rules. From _level_ 5
 on the memory that QEMU takes needs room too, also for each of _qcow2_disks_, but not on _last_node_, where the guest's last process was. Guests that must be

@@ -56,7 +56,7 @@ Backups keep the name that the guest had. After *guest rename*, restore them by 
 
 # SAVED MEMORY
 
-*guest save* pauses a guest, writes its memory, and ends its process. *guest start* goes on from there, on any node, with the definition, processor model and layout that the guest ran with. The guest has to set its clock then. If saving fails, the guest goes on. The rule *shutdown ... saved* of *domus-rules*(5) saves the guests of a node that is shut down.
+*guest save* pauses a guest, writes its memory, and ends its process. *guest start* goes on from there, on any node with a compatible CPU and QEMU (*domus-guest*(5)), with the definition, processor model and layout that the guest ran with. The guest has to set its clock then. If saving fails, the guest goes on. The rule *shutdown ... saved* of *domus-rules*(5) saves the guests of a node that is shut down.
 
 The memory lies unencrypted in a volume _GUEST_-memory-_N_, in the first folder or volume group that has a disk of the guest, or else in the pool default. Domus makes and deletes that volume. No backup holds it.
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Facts of nodes and guests, set by whoever knows them. */
 #include "apply_priv.h"
+#include "cpu.h"
 #include "policy/offer.h"
 
 #include <string.h>
@@ -85,12 +86,15 @@ int apply_facts_set(struct model *m, const struct command *c, struct err *ret_er
 int apply_report_offers(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct node *n = apply_find_node(m, c->node, ret_err);
+	char version[MODEL_NAME_MAX];
 
 	if (!n)
 		return -ENOENT;
+	STRCPY(version, offer_value(&n->offers, "qemu:"));
 	vec_clear(&n->offers);
 	for (size_t i = 0; i < c->offers.n; i++)
 		offer_add(&n->offers, c->offers.v[i].word);
+	cpu_offers_changed(m, n, version);
 	n->revision = m->index;
 	return 0;
 }

@@ -207,6 +207,7 @@ static void try_hand_over(struct model *m, struct guest *g)
 	guest_note(m, g, SAY("handed over from ", owner_name(m, g), " to ", target_name(m, g)));
 	carry_hand_over(m, g);
 	g->owner = g->move.target;
+	g->hypervisor[0] = '\0';
 	g->move.phase = MOVE_ACTIVATING;
 	operation_order(m, g, OP_ACTIVATE, &g->owner);
 }

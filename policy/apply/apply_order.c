@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Policy orders the owner of a guest: start, stop, pause, resume; or gives up. */
 #include "apply_priv.h"
+#include "cpu.h"
 
 #include <string.h>
 
@@ -30,6 +31,7 @@ int apply_guest_start(struct model *m, const struct command *c, struct err *ret_
 	g->wanted_node = 0;
 	g->layout = m->level >= 6 ? LAYOUT_NEWEST : 0;
 	memory_granted(m, g);
+	cpu_granted(m, g);
 	install_granted(g);
 	operation_order(m, g, OP_START, &g->owner);
 	return guest_happens(m, g, EV_GRANTED, c->reason, ret_err);

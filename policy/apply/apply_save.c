@@ -2,6 +2,7 @@
  * Saving a guest's memory. The owner pauses the guest and writes a new volume. The entry that takes
  * its report also orders the end of the process, so the guest never runs on behind its saved memory. */
 #include "apply_priv.h"
+#include "cpu.h"
 
 #include "policy/shutdown.h"
 
@@ -81,6 +82,7 @@ static int begin(struct model *m, struct guest *g, const struct command *c, stru
 	v = model_volume(m, like.pool, like.name);
 	v->shared = m->index;
 	g->saving = memory_new(m, v, g, g->layout);
+	cpu_saved(m, g, g->saving);
 	STRCPY(g->saving->snapshot, c->at);
 	g->saving->ruled = c->kind == CMD_GUEST_STOP;
 	g->save_failed[0] = '\0';

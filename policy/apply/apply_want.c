@@ -2,6 +2,7 @@
  * People want a guest to run, to stop, to pause, to move. What is done about it is ha_step's. */
 #include "apply_priv.h"
 
+#include "policy/live.h"
 #include "policy/misses.h"
 #include "policy/plan.h"
 #include "policy/reserve.h"
@@ -58,6 +59,9 @@ static int check_fits(const struct model *m, const struct guest *g, const struct
 		return 0;
 	if (!node && !c->node && m->level >= 5 && plan_refuge(p, g->name, true))
 		return 0;
+	if (!node && g->saved && m->level >= LIVE_LEVEL)
+		return err_set(ret_err, -ENOSPC, "start %s: it fits on no node with its saved memory (`domus guest save %s --forget` deletes that): %s",
+			       g->name, g->name, why);
 	if (!node)
 		return err_set(ret_err, -ENOSPC, "start %s: it fits on no node: %s", g->name, why);
 	planner_promise(p, g->name, node);
@@ -262,7 +266,7 @@ static int migrate_company(struct model *m, struct planner *p, const guest_compa
 {
 	const struct guest *first = all->v[0];
 	char why[MODEL_TEXT_MAX];
-	uint32_t node = planner_place_company(p, first->name, &(struct place_wish){ c->node, first->owner.node, false }, why);
+	uint32_t node = planner_place_company(p, first->name, &(struct place_wish){ .only = c->node, .avoid = first->owner.node, .force = c->ok }, why);
 	struct err err;
 
 	if (!node)
@@ -286,7 +290,7 @@ static int migrate_alone(struct model *m, struct planner *p, struct guest *g, co
 {
 	char why[MODEL_TEXT_MAX];
 
-	if (!planner_place(p, g->name, &(struct place_wish){ c->node, g->owner.node, false }, why))
+	if (!planner_place(p, g->name, &(struct place_wish){ .only = c->node, .avoid = g->owner.node, .force = c->ok }, why))
 		return err_set(ret_err, -ENOSPC, "migrate %s refused: it fits on no other node: %s",
 			       g->name, why);
 	g->wants_move = true;
@@ -303,7 +307,8 @@ static int migrate_so(struct model *m, struct planner *p, const guest_company *a
 
 	for (size_t i = 0; i < all->n; i++) {
 		before[i] = all->v[i]->manner;
-		model_guest(m, all->v[i]->name)->manner = (struct manner){ .with_disks = c->with_disks, .plain = c->plain, .mib_per_s = c->mib_per_s, .streams = c->streams };
+		model_guest(m, all->v[i]->name)->manner = (struct manner){ .with_disks = c->with_disks, .plain = c->plain, .mib_per_s = c->mib_per_s, .streams = c->streams,
+									   .force = c->ok && m->level >= LIVE_LEVEL };
 	}
 	rc = all->n > 1 ? migrate_company(m, p, all, c, ret_err) : migrate_alone(m, p, model_guest(m, c->name), c, ret_err);
 	for (size_t i = 0; i < all->n; i++)

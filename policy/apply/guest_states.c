@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A guest's states: what may happen in each, and what follows. */
 #include "guest_states.h"
+#include "cpu.h"
 
 #include "definition.h"
 #include "install.h"
@@ -50,6 +51,7 @@ static void act_release(struct model *m, struct guest *g)
 	g->ready = false;
 	g->reboots = false;
 	g->layout = 0;
+	cpu_released(g);
 	memory_process_gone(m, g);
 	definition_advance(m, g);
 }

@@ -2,6 +2,7 @@
  * Saved memory belongs to the disks as they were. With any other disks the guest would destroy its
  * file systems, so the entry that lets a disk change also takes the memory away. */
 #include "apply_priv.h"
+#include "cpu.h"
 
 #include "policy/records.h"
 
@@ -164,6 +165,7 @@ static void share(struct model *m, struct guest *g, const struct memory *from,
 {
 	g->saved = memory_new(m, model_volume(m, from->pool, from->volume), machine, from->layout);
 	g->saved->bytes = from->bytes;
+	cpu_shared(from, g->saved);
 }
 
 /* No start is granted before the disks are back, and a failure of that drops the memory again. */

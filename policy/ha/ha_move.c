@@ -3,6 +3,7 @@
  * are apply_move.c's. */
 #include "ha_priv.h"
 
+#include "policy/live.h"
 #include "policy/misses.h"
 
 #define DRAIN_FAILURES_MAX 3
@@ -103,10 +104,14 @@ bool ha_move_company(struct ha_round *r, const struct guest *g, uint32_t node, c
 	return r->out->commands.n > before;
 }
 
-/* From level 5 on a person's order is for the guest's whole company (apply_want.c). */
+/*
+ * From level 5 on a person's order is for the guest's whole company (apply_want.c). Below LIVE_LEVEL no record keeps --force, but the API has
+ * checked a node that was named.
+ */
 static uint32_t place_wanted(struct ha_round *r, const struct guest *g, char ret_why[MODEL_TEXT_MAX])
 {
-	const struct place_wish wish = { g->wanted_node, g->owner.node, false };
+	bool force = r->m->level >= LIVE_LEVEL ? g->manner.force : g->wanted_node != 0;
+	const struct place_wish wish = { .only = g->wanted_node, .avoid = g->owner.node, .force = force };
 
 	return (r->m->level >= 5 ? planner_place_company : planner_place)(ha_planner(r), g->name, &wish, ret_why);
 }
@@ -162,7 +167,7 @@ void ha_make_room(struct ha_round *r, const struct plan_step *s)
 	char why[MODEL_TEXT_MAX];
 
 	if (!r->m->disarmed.index && !ha_drains_wait(r, s->from) && !ha_limit(r, s->from, s->to) && ha_may_move(r, s->guest) &&
-	    planner_place(ha_planner(r), s->guest->name, &(struct place_wish){ s->to, s->from, false }, why))
+	    planner_place(ha_planner(r), s->guest->name, &(struct place_wish){ .only = s->to, .avoid = s->from }, why))
 		ha_move(r, s->guest, s->to, "others need its room", why);
 	else
 		planner_promise(ha_planner(r), s->guest->name, s->to);

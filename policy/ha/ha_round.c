@@ -13,6 +13,7 @@ struct planner *ha_planner(struct ha_round *r)
 	else
 		*r->kept = planner_new(r->m, r->m->rules, r->now);
 	r->planner = *r->kept;
+	planner_check_live(r->planner);
 	r->mark = planner_mark(r->planner);
 	return r->planner;
 }

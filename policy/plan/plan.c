@@ -352,6 +352,7 @@ static void lose(struct planner *p, uint32_t node, planner_guests *victims)
 	planner_guests there = { 0 };
 	struct planner_guest **g;
 
+	p->nodes.v[node].supposed_lost = true;
 	vec_each(g, &p->nodes.v[node].guests)
 		vec_push(&there, *g);
 	vec_each(g, &there) {
@@ -405,8 +406,10 @@ void plan_loss(struct planner *p, const numbers *nodes, bool still, struct plan 
 	if (still && ret->left.n)
 		find_barred(p, ret);
 	planner_back(p, mark);
-	for (size_t i = 0; i < nodes->n; i++)
+	for (size_t i = 0; i < nodes->n; i++) {
+		p->nodes.v[nodes->v[i]].supposed_lost = false;
 		planner_open(p, nodes->v[i], closed.v[i]);
+	}
 	vec_free(&victims);
 	vec_free(&closed);
 }

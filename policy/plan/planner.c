@@ -263,7 +263,7 @@ void planner_guest(struct planner *p, const char *name)
 
 static void read_anew(struct planner *p)
 {
-	struct planner fresh = { .m = p->m, .source = p->source, .index = p->m->index, .now = p->now };
+	struct planner fresh = { .m = p->m, .source = p->source, .index = p->m->index, .now = p->now, .always_live = p->always_live };
 
 	forget_model(p);
 	*p = fresh;

@@ -154,7 +154,11 @@ static struct verdict tell(const struct planner *p, struct ask *a, uint32_t node
 
 	vec_clear(terms);
 	planner_judge(p, a, node, &v);
-	if (v.out) {
+	if (v.out == planner_not_live) {
+		struct live_verdict live = planner_live(p, a, node);
+
+		buf_str(out, live_text(&live).text);
+	} else if (v.out) {
 		buf_str(out, v.out);
 		add_line(out, v.line);
 		if (!strcmp(v.out, planner_no_room))

@@ -2,7 +2,6 @@
  * What a node costs a guest, and what rules it out: the same for a decision and for its explanation. */
 #include "planner_priv.h"
 #include "policy/carry.h"
-#include "policy/offer.h"
 
 #include "policy/misses.h"
 #include "policy/sites.h"
@@ -271,15 +270,17 @@ const struct volume *planner_out_of_reach(const struct planner *p, const struct 
 	return v;
 }
 
-const char planner_lacks[] = "it lacks";
-
-const char *planner_lacking(const struct planner *p, const struct ask *a, uint32_t node)
+static void judge_live(const struct planner *p, const struct ask *a, uint32_t node, struct verdict *v)
 {
-	const char *word = NULL;
-
-	for (size_t i = 0; !word && i < a->n; i++)
-		word = offer_lacking(p->nodes.v[node].record, &a->who[i]->record->wants);
-	return word;
+	if (v->out || !planner_live(p, a, node).fault)
+		return;
+	if (!a->wish.force) {
+		v->out = planner_not_live;
+		return;
+	}
+	v->cost += PLACE_LAST * PER_MILLE;
+	if (v->terms)
+		vec_push(v->terms, (struct place_term){ "only by --force", 0, PLACE_LAST });
 }
 
 void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct verdict *v)
@@ -302,6 +303,7 @@ void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct
 		return;
 	v->load = load_for(p, a, node);
 	add_load(v, v->load.with);
+	judge_live(p, a, node, v);
 	for (size_t i = 0; !v->out && i < a->n; i++)
 		judge_rules(p, a->who[i], node, false, v);
 	for (size_t i = 0; a->gathers && !v->out && i < a->n; i++)

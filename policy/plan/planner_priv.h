@@ -5,6 +5,7 @@
 #ifndef DOMUS_POLICY_PLANNER_PRIV_H
 #define DOMUS_POLICY_PLANNER_PRIV_H
 
+#include "policy/live.h"
 #include "policy/planner.h"
 #include "policy/room.h"
 #include "policy/sets.h"
@@ -53,6 +54,7 @@ struct planner_node {
 	const struct node *record;
 	const char *closed;		/* why it takes no guest; NULL: it does */
 	uint32_t closed_line;		/* of the rule that closes it, or 0 */
+	bool supposed_lost;		/* within plan_loss */
 	uint32_t class;
 	uint64_t has[COUNTED_MAX];	/* or ROOM_ENDLESS */
 	uint64_t used[COUNTED_MAX];
@@ -109,6 +111,7 @@ struct planner {
 	uint64_t index;			/* of @m, when this was in step with it; planner_follow */
 	int64_t now;
 	bool scattered;			/* some pool is not the same on all nodes */
+	bool always_live;		/* planner_check_live */
 	VEC(struct planner_node) nodes;
 	struct map *guests;		/* name -> struct planner_guest */
 	planner_guests waiting;		/* to run, and nowhere; in no order */
@@ -205,11 +208,9 @@ struct room {
 	uint64_t overhead;	/* of @needed, what QEMU takes */
 };
 
-extern const char planner_no_room[], planner_no_disk[], planner_lacks[];	/* struct verdict.out where that is why */
+extern const char planner_no_room[], planner_no_disk[], planner_lacks[], planner_not_live[];	/* struct verdict.out where that is why */
 /* A volume of one of the guests that @node does not reach, or NULL. */
 const struct volume *planner_out_of_reach(const struct planner *p, const struct ask *a, uint32_t node);
-/* Likewise something that one of them wants (offer.h). */
-const char *planner_lacking(const struct planner *p, const struct ask *a, uint32_t node);
 static inline bool planner_is_shunned(const struct verdict *v)	/* out, or a migration there has failed lately */
 {
 	return v->out || v->missed;
@@ -224,6 +225,13 @@ bool planner_short(const struct planner *p, const struct ask *a, uint32_t node, 
 
 /* As planner_fault. */
 const char *planner_astray(struct planner *p, struct planner_guest *g, uint32_t *ret_line);
+
+/* ---- planner_cpu.c ---- */
+
+/* Something that one of the guests wants (offer.h) and @node lacks, or NULL. */
+const char *planner_lacking(const struct planner *p, const struct ask *a, uint32_t node);
+/* The first fault that live_check finds with those of them that do not boot. */
+struct live_verdict planner_live(const struct planner *p, const struct ask *a, uint32_t node);
 
 /* ---- planner_choose.c ---- */
 

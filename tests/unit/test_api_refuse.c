@@ -56,9 +56,9 @@ static void test_start_elsewhere(void **state)
 static void test_nodes_that_differ(void **state)
 {
 	static const char *const rows[][2] = {
-		{ "qemu:7.2 accel:kvm cpu:EPYC", "QEMU 10.0, and n2 the older 7.2" },
-		{ "qemu:10.0 accel:tcg cpu:EPYC", "with kvm, and n2 with tcg" },
-		{ "qemu:10.1 accel:kvm", "n2 lacks cpu:EPYC" },
+		{ "qemu:7.2 accel:kvm cpu:EPYC", "from QEMU 10.0 to the older 7.2" },
+		{ "qemu:10.0 accel:tcg cpu:EPYC", "from kvm to tcg" },
+		{ "qemu:10.1 accel:kvm", "without cpu:EPYC" },
 	};
 	struct fixture *f = *state;
 	struct model *m = f->engine.model;

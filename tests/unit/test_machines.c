@@ -214,8 +214,15 @@ static void test_best_cpu(void **state)
 	offers_best_cpu(has, "cpu:Nehalem-v2 cpu:Haswell-v2 cpu:Haswell-v4 flag:ssbd flag:pcid",
 			cpu);
 	assert_string_equal(cpu, "Haswell-v4,+pcid,+ssbd");
+	assert_true(offers_cpu_has_v3(cpu));
+	offers_best_cpu(
+		has, "cpu:EPYC-v3 vendor:AuthenticAMD flag:spec-ctrl flag:ssbd flag:amd-ssbd", cpu);
+	assert_string_equal(cpu, "EPYC-v3,+amd-ssbd");
+	assert_true(offers_cpu_has_v3(cpu));
 	offers_best_cpu(has, "cpu:486-v1 flag:ssbd", cpu);
 	assert_string_equal(cpu, "");
+	assert_false(offers_cpu_has_v3(cpu));
+	assert_false(offers_cpu_has_v3("Opteron_G5-v1"));
 }
 
 int main(void)

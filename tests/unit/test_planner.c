@@ -15,7 +15,7 @@ static uint32_t place(struct arena *a, const char *guest, uint32_t only, uint32_
 {
 	_cleanup_(planner_freep) struct planner *p = planner_new(a->m, NULL, a->now);
 
-	return planner_place(p, guest, &(struct place_wish){ only, avoid, false }, why);
+	return planner_place(p, guest, &(struct place_wish){ .only = only, .avoid = avoid }, why);
 }
 
 /* Empty nodes of the same size: the lowest id. Then the least loaded. */

@@ -157,7 +157,8 @@ static void any_pool(struct model *m, uint64_t *seed)
 	map_put(m->pools, p->name, p);
 	while ((n = map_next(m->nodes, &it)))
 		if (m->level >= 5 && maybe(seed))
-			vec_push(&p->sights, (struct pool_sight){ .node = n->id, .site = maybe_number(seed, 2) });
+			vec_push(&p->sights, (struct pool_sight){ .node = n->id,
+								  .site = maybe_number(seed, 2) });
 }
 
 struct model *crowd_any(uint64_t seed)
