@@ -285,7 +285,8 @@ static bool confirm_removal(struct cli *cli, const struct model *m, const struct
 	bool all = rules_parse(buf_cstr(text), text->len, &problems, &rules) == 0 && removes_all(m, rules);
 
 	rules_free(rules);
-	clearerr(cli->io->in);	/* the rules may have been typed, up to an end of file */
+	if (cli->io->in_tty)
+		clearerr(cli->io->in);	/* the rules may have been typed, up to an end of file */
 	return !all || cli_flag(cli, OPT_FORCE) || cli_agrees(cli, "Remove all rules?");
 }
 

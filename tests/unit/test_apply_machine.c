@@ -123,7 +123,8 @@ static void test_a_boot_ends_the_migration_key(void **state)
 	for (uint32_t level = 8; level <= 9; level++) {
 		struct command report = { .kind = CMD_REPORT_OFFERS, .node = 2 };
 
-		assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = level }), 0);
+		assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = level }),
+				 0);
 		offer_add(&report.offers, "cpu:EPYC key:old uefi");
 		assert_int_equal(order(a, report), 0);
 		arena_open(a, 7, 7);
@@ -163,7 +164,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_next_start, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_end_during_a_change, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_only_some_nodes, setup, teardown),
-		cmocka_unit_test_setup_teardown(test_a_boot_ends_the_migration_key, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_boot_ends_the_migration_key, setup,
+						teardown),
 		cmocka_unit_test_setup_teardown(test_rename_keeps_rules, setup, teardown),
 	};
 
