@@ -4,6 +4,8 @@
  * "Absent" is a term without the node, or its committed silence. A node whose guest was given away writes nothing.
  * Looking at the clock and feeding the watchdog are one step here; docs/safety.md says what that leaves open.
  *
+ * Terms name a lease and a watchdog time. That time is the longest one from a feed to the reset (G7).
+ *
  * MAXT bounds the terms that commit. Broken variants:
  *	FREEZE_ONLY	the watchdog is fed while a frozen guest's write is under way
  *	NO_DRIFT	the wait has no share for drifting clocks
@@ -11,11 +13,16 @@
  *	LONG_LATE	a longer lease counts only then
  *	ANY_TERMS	the word that domus-guardd holds them counts for later terms too
  *	LEASE_THAWS	a fresh lease thaws by itself
+ *	QUICK_AT_ONCE	a shorter watchdog time counts before domus-guardd has set it
+ *	SLOW_LATE	a longer one counts only then
+ *	KEPT_UNSET	the agent reports new terms as held while the device still has the old time
+ *	RELOAD_ALONE	domus-guardd takes a longer watchdog time for a reload without new terms
  */
 #define SHORT 2
 #define LONG 5
 #define NONE 99	/* a lease that does not run out */
-#define WD 2
+#define QUICK 2
+#define SLOW 4
 
 #ifndef FREEZE_ONLY
 #define FREEZE_ONLY 0
@@ -35,17 +42,32 @@
 #ifndef LEASE_THAWS
 #define LEASE_THAWS 0
 #endif
+#ifndef QUICK_AT_ONCE
+#define QUICK_AT_ONCE 0
+#endif
+#ifndef SLOW_LATE
+#define SLOW_LATE 0
+#endif
+#ifndef KEPT_UNSET
+#define KEPT_UNSET 0
+#endif
+#ifndef RELOAD_ALONE
+#define RELOAD_ALONE 0
+#endif
 
 byte terms = 1, lease = NONE, limit = NONE;	/* the ledger */
+byte wd = QUICK, wd_limit = QUICK;
 bool absent, given;
 byte kept;			/* the terms of a GUARD_KEPT on its way */
 byte waited;			/* the waiter */
 bool gained;
-byte o_terms, o_left;		/* an order on its way */
+byte o_terms, o_left, o_wd;	/* an order on its way */
 bool o_thaw;
 byte held = 1, left = NONE;	/* domus-guardd */
+byte granted = QUICK;
 bool frozen;
-byte dog = WD;			/* the host; 0: it was reset */
+byte dog = QUICK;		/* the host; 0: it was reset */
+byte period = QUICK;
 bool guest = true, writing;
 
 #define LESS(t) (t == NONE || t == 0 -> t : t - 1)
@@ -53,31 +75,35 @@ bool guest = true, writing;
 inline commit(length) {
 	terms++;
 	lease = length;
+	if :: wd = QUICK :: wd = SLOW fi;
+	wd_limit = (QUICK_AT_ONCE || (wd > wd_limit && !SLOW_LATE) -> wd : wd_limit);
 	limit = (SHORT_AT_ONCE || (length > limit && !LONG_LATE) -> length : limit)
 }
 
 init {
 	do
-	:: d_step { !absent && terms < MAXT -> commit(SHORT) }
-	:: d_step { !absent && terms < MAXT -> commit(LONG) }
-	:: d_step { !absent && terms < MAXT -> commit(NONE) }
-	:: d_step { !absent && (kept == terms || (ANY_TERMS && kept)) -> limit = lease; kept = 0 }
+	:: atomic { !absent && terms < MAXT -> commit(SHORT) }
+	:: atomic { !absent && terms < MAXT -> commit(LONG) }
+	:: atomic { !absent && terms < MAXT -> commit(NONE) }
+	:: d_step { !absent && (kept == terms || (ANY_TERMS && kept)) -> limit = lease; wd_limit = wd; kept = 0 }
 	:: d_step { absent = !absent; waited = 0; gained = false }
-	:: d_step { absent && limit != NONE && waited >= limit + WD - NO_DRIFT -> given = true }
+	:: d_step { absent && limit != NONE && waited >= limit + wd_limit - NO_DRIFT -> given = true }
 
 	/* The agent. */
-	:: d_step { dog && !absent -> o_terms = terms; o_left = lease; o_thaw = frozen && !(given && guest) }
+	:: d_step { dog && !absent -> o_terms = terms; o_left = lease; o_wd = wd; o_thaw = frozen && !(given && guest) }
 	:: d_step { dog && !absent && given -> guest = false }
-	:: d_step { dog -> kept = held }
+	:: d_step { dog && (period == granted || KEPT_UNSET) -> kept = held }
 
 	/* domus-guardd. */
 	:: d_step { dog && !frozen && left == 0 -> frozen = true; o_thaw = false }
 	:: d_step { dog && o_terms && (frozen || left) ->
-		held = o_terms; left = o_left;
+		held = o_terms; left = o_left; granted = o_wd;
 		frozen = frozen && !(left && (o_thaw || LEASE_THAWS));
-		o_terms = 0; o_left = 0; o_thaw = false
+		o_terms = 0; o_left = 0; o_wd = 0; o_thaw = false
 	   }
-	:: d_step { dog && (frozen -> !writing || FREEZE_ONLY : left > 0) -> dog = WD }
+	:: d_step { dog && (frozen -> !writing || FREEZE_ONLY : left > 0) -> period = granted; dog = period }
+	/* A reload. */
+	:: d_step { dog && !frozen && (left == NONE || (RELOAD_ALONE && left > 0)) -> period = SLOW; dog = period }
 
 	/* The guest, and time. */
 	:: d_step { dog && guest && !frozen -> writing = true }
@@ -85,7 +111,7 @@ init {
 	:: d_step { absent && !gained -> waited++; gained = true }
 	:: d_step {
 		left = LESS(left); o_left = LESS(o_left); dog = LESS(dog);
-		waited = (absent && waited < LONG + WD -> waited + 1 : waited)
+		waited = (absent && waited < LONG + SLOW -> waited + 1 : waited)
 	   }
 	od
 }

@@ -60,8 +60,9 @@ RUNS = [
     *variants("operation", "MAXC=2 BOOTS=0 RESTARTS=1", "NO_LOOK"),
     Run("copies", "", "MAXT=12", "MAXT=24"),
     *variants("copies", "MAXT=8", "NO_HOLD NO_COMMIT BOTH NO_TURN ANY_COPY"),
-    Run("lease", "", "MAXT=4", "MAXT=6"),
-    *variants("lease", "MAXT=4", "FREEZE_ONLY NO_DRIFT SHORT_AT_ONCE LONG_LATE ANY_TERMS LEASE_THAWS"),
+    Run("lease", "", "MAXT=3", "MAXT=6"),
+    *variants("lease", "MAXT=4", "FREEZE_ONLY NO_DRIFT SHORT_AT_ONCE LONG_LATE ANY_TERMS LEASE_THAWS "
+              "QUICK_AT_ONCE SLOW_LATE KEPT_UNSET RELOAD_ALONE"),
     Run("guard", "", "MAXT=7 FAULTS=1 MOVES=2", "MAXT=7 FAULTS=2 MOVES=2"),
     *variants("guard", "MAXT=9 FAULTS=2 MOVES=2", "SELF_TICK WAIT_SHORT STALE_PROOF NO_GATE FORGET "
               "SUSPEND EARLY_HAND LATE_WORD DOUBT"),
