@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/loop.h"
 #include "base/mem.h"
+#include "base/resident.h"
 #include "cluster/corosync.h"
 #include "cluster/corosync_end.h"
 #include "ctl/ctl.h"
@@ -125,6 +126,15 @@ static void raise_fd_limit(void)
 		return;
 	limit.rlim_cur = limit.rlim_max;
 	setrlimit(RLIMIT_NOFILE, &limit);
+}
+
+/* An agent that is swapped out or killed stops renewing its node's lease. */
+static void stay_resident(void)
+{
+	if (!resident_lock())
+		log_info("going on without locked memory");
+	if (!resident_protect())
+		log_info("going on without protection from the OOM killer");
 }
 
 /* It stands beside this program, installed or just built. */
@@ -316,6 +326,7 @@ int main(int argc, char **argv)
 		return a.status;
 	log_open("domus-agentd", a.options.debug);
 	raise_fd_limit();
+	stay_resident();
 	a.loop = loop_new();
 	a.env = loop_env(a.loop);
 	a.children = child_runner_new(a.loop);

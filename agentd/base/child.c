@@ -4,6 +4,7 @@
 #include "buf.h"
 #include "loop.h"
 #include "mem.h"
+#include "resident.h"
 #include "program.h"
 #include "vec.h"
 
@@ -214,6 +215,7 @@ __attribute__((noreturn)) static void run_child(const struct plan *p)
 	static const char text[] = "cannot run the program\n";
 
 	setsid();
+	resident_expose();
 	default_signals();
 	if (place_fds(p) == 0 && chdir("/") == 0 && confine(p->filter) == 0)
 		execve(p->argv[0], (char *const *)p->argv, p->env);

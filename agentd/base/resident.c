@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Locked memory, and the score by which the OOM killer chooses. */
+#include "resident.h"
+
+#include <fcntl.h>
+#include <link.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#define SCORE  "/proc/self/oom_score_adj"
+#define SPARED "-1000"
+
+/* Under a limit, locking all future pages would make a later malloc fail. Capabilities can mislead here. */
+static bool may_lock_all(void)
+{
+	struct rlimit limit;
+	void *probe;
+	size_t size;
+	bool may;
+
+	if (getrlimit(RLIMIT_MEMLOCK, &limit) < 0)
+		return false;
+	if (limit.rlim_cur == RLIM_INFINITY)
+		return true;
+	size = limit.rlim_cur + (size_t)getpagesize();
+	probe = mmap(NULL, size, PROT_READ, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	if (probe == MAP_FAILED)
+		return false;
+	may = mlock2(probe, size, MLOCK_ONFAULT) == 0;
+	munmap(probe, size);
+	return may;
+}
+
+/* The code for a lost node runs rarely, and must not have to come from a disk then. */
+static int load_program(struct dl_phdr_info *program, size_t size, void *ctx)
+{
+	(void)size, (void)ctx;
+	for (const ElfW(Phdr) *p = program->dlpi_phdr; p < program->dlpi_phdr + program->dlpi_phnum;
+	     p++)
+		if (p->p_type == PT_LOAD && !(p->p_flags & PF_W))
+			mlock((const char *)program->dlpi_addr + p->p_vaddr, p->p_memsz);
+	return 1; /* the program is the first of the list; its libraries follow */
+}
+
+bool resident_lock(void)
+{
+	if (!may_lock_all() || mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
+		return false;
+	dl_iterate_phdr(load_program, NULL);
+	return true;
+}
+
+static bool set_score(const char *score)
+{
+	int fd = open(SCORE, O_WRONLY | O_CLOEXEC);
+	bool good = fd >= 0 && write(fd, score, strlen(score)) > 0;
+
+	if (fd >= 0)
+		close(fd);
+	return good;
+}
+
+bool resident_protect(void)
+{
+	return set_score(SPARED);
+}
+
+void resident_expose(void)
+{
+	int fd = open(SCORE, O_RDONLY | O_CLOEXEC);
+	char score[sizeof(SPARED)] = "";
+
+	if (fd < 0)
+		return;
+	if (read(fd, score, sizeof(score) - 1) > 0 && strcmp(score, SPARED) == 0)
+		set_score("0");
+	close(fd);
+}
