@@ -95,6 +95,12 @@ static const struct field command_rows[] = {
 	ROW(79, BOOL, command, update.dry_run, .since = 8),
 	ROW(80, BOOL, command, update.only_domus, .since = 8),
 	ENUM(81, command, update.reboots, REBOOTS_MAX, reboots_text, .since = 8),
+	ENUM(82, command, terms.guardd, GUARDD_KIND_MAX, guardd_kind_text, .since = 9),
+	ROW(83, U32, command, terms.least_ms, .since = 9),
+	ROW(84, BOOL, command, terms.updates, .since = 9),
+	ENUM(85, command, timing.profile, PROFILE_MAX, profile_text, .since = 9),
+	ROW(86, U32, command, timing.ring_ms, .since = 9),
+	ROW(87, U32, command, timing.token_ms, .since = 9),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

@@ -77,8 +77,9 @@ struct command {
 	uint32_t retries, delay_s, patience_s;	/* CMD_FENCE_TUNE; since level 7 */
 	facts facts, unset;
 	offers offers;
-	struct guard_terms terms;	/* CMD_GUARD_TERMS; since level 7, as the next one */
-	bool softdog;			/* CMD_GUARD_SET */
+	struct guard_terms terms;	/* CMD_GUARD_TERMS; since level 7 */
+	struct model_timing timing;	/* CMD_TIMING_SET, CMD_REPORT_RING; since level 9 */
+	bool softdog;			/* CMD_GUARD_SET; since level 7 */
 	bool devices;			/* CMD_GUEST_CHANGE; since level 6 */
 	bool with_disks, plain, too_busy;	/* of migrations; since level 6, as the next two */
 	uint32_t mib_per_s, streams;

@@ -225,7 +225,7 @@ COMMAND(GUARD_SET, guard_set, "guard-set", 7, "ok softdog")
 /* agents, of their own node */
 COMMAND(GUARD_TERMS, guard_terms, "guard-terms", 7,
 	"node incarnation terms.away_s terms.disk_ms terms.lease_ms terms.leaves terms.ring_ms "
-	"terms.text terms.watchdog_s")
+	"terms.text terms.watchdog_s terms.guardd terms.least_ms terms.updates")
 /* agents; domus-guardd holds a lease by the terms of index `epoch` */
 COMMAND(GUARD_KEPT, guard_kept, "guard-kept", 7, "node incarnation epoch")
 /* the leader; it has waited long enough since it applied the absence of index `epoch` */
@@ -278,3 +278,20 @@ COMMAND(TEMPLATE_USE, template_use, "template-use", 8, "name size")
 COMMAND(TEMPLATE_DELETE, template_delete, "template-delete", 8, "name size")
 /* people; as GUEST_DEFINE, of a new guest; from: the template */
 COMMAND(TEMPLATE_INSTANCE, template_instance, "template-instance", 8, "name guest sum from size")
+
+/* ---- timings, watchdogs and image locks ---- */
+
+/* people */
+COMMAND(TIMING_SET, timing_set, "timing-set", 9, "timing.profile")
+/* the leader, of its running corosync */
+COMMAND(REPORT_RING, report_ring, "report-ring", 9, "timing.ring_ms timing.token_ms")
+/* people */
+COMMAND(WATCHDOG_TEST, watchdog_test, "watchdog-test", 9, "node")
+/*
+ * agents; epoch: the test's index. ok: the watchdog `name`, whose timeout is `size` seconds, was last fed
+ * `total_ms` ago. Else text: why it cannot be tested
+ */
+COMMAND(REPORT_WATCHDOG, report_watchdog, "report-watchdog", 9,
+	"node epoch ok name size total_ms text")
+/* executors; ok: the process of that epoch holds its image locks */
+COMMAND(REPORT_LOCKS, report_locks, "report-locks", 9, "name epoch ok")

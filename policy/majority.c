@@ -3,6 +3,7 @@
 #include "majority.h"
 
 #include "device.h"
+#include "watchdog.h"
 
 static bool is_among(uint32_t node, const uint32_t *list, size_t n)
 {
@@ -21,7 +22,7 @@ struct majority majority_without(const struct model *m, const uint32_t *lost, si
 
 	while ((n = map_next(m->nodes, &it))) {
 		v.voters += !n->leaving;
-		if (n->leaving || !node_online(n))
+		if (n->leaving || !node_online(n) || watchdog_is_in_test(n))
 			continue;
 		if (is_among(n->id, lost, n_lost))
 			provable &= device_proves(n) && !m->disarmed.index;

@@ -11,7 +11,7 @@ struct majority {
 	bool missing; /* one node of a pair is enough when it can fence the other */
 };
 
-/* @lost: ids of nodes that fail together, beside those that are not online now. */
+/* @lost: ids of nodes that fail together, beside those that are not online or are about to be reset. */
 struct majority majority_without(const struct model *m, const uint32_t *lost, size_t n_lost);
 
 #endif

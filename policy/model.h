@@ -12,6 +12,7 @@
 #include "policy/fact.h"
 #include "policy/model_alert.h"
 #include "policy/model_fence.h"
+#include "policy/model_guard.h"
 #include "policy/model_template.h"
 #include "policy/model_update.h"
 
@@ -294,6 +295,7 @@ struct guest {
 	VEC(struct move_miss) misses;	/* by node; since level 5 */
 	uint32_t last_node;		/* where its last process ended: it may come back there (room.h); 0: not known; since level 5 */
 	uint32_t frozen_on;		/* the node that lost it by expiry (guard_left_frozen); since level 7 */
+	uint64_t unlocked;		/* epoch of a process that runs without image locks (guard_lacks_locks); since level 9 */
 	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */
 	VEC(struct reason) reasons;	/* the newest last */
 };
@@ -333,25 +335,6 @@ TABLE_DECLARE(shutdown, enum shutdown);
 
 #define MODEL_VERSION_MAX 32
 
-/* What a node's agent says of its guard (policy/guard.h). Since level 7. */
-struct guard_terms {
-	uint32_t lease_ms;		/* that it takes with each answered tick; 0: it is not guarded */
-	uint32_t ring_ms, disk_ms;	/* parts of the TTL */
-	uint32_t watchdog_s;
-	bool leaves;			/* its agent or its corosync is about to end, */
-	uint32_t away_s;		/* and wants to be back within this time */
-	char text[MODEL_TEXT_MAX];	/* its watchdog's name, or why it is not guarded */
-};
-
-/* Of a node's present life. Invariant: while @bound_ms is not 0, that life holds no longer lease. */
-struct node_guard {
-	uint64_t index;			/* at which the node's @terms were set; 0: never */
-	bool kept;			/* domus-guardd goes by them */
-	uint32_t bound_ms;		/* 0: expiry proves nothing */
-	uint64_t absent;		/* index since which that life is not online, and takes no lease; 0: it is online */
-	int64_t grace_us;		/* ledger time before which its guests are not given away */
-};
-
 struct node {
 	uint32_t id;
 	char name[MODEL_NAME_MAX];
@@ -390,6 +373,7 @@ struct node {
 	bool missed;			/* an alert has told of its absence; since level 7 */
 	struct node_guard guard;
 	struct guard_terms terms;
+	struct node_watchdog watchdog;
 	/* fencing */
 	char fence_agent[MODEL_NAME_MAX];	/* "": none */
 	conf_params fence_params;
@@ -614,6 +598,7 @@ struct model {
 	struct {
 		bool on, softdog;	/* what people want, and accept; since level 7 */
 	} guard;
+	struct model_timing timing;
 	VEC(struct policy_version) policies;	/* the newest last: that one is in force */
 	struct rules *rules;		/* made of its text (model_take_rules); owned; NULL: none */
 	struct model_forced forced;

@@ -46,6 +46,7 @@ enum cli_option {
 	OPT_EXIT_CODE,
 	OPT_ARBITER,
 	OPT_SOFTDOG,
+	OPT_KEEP_TOKEN,
 	OPT_ONLY_DOMUS,
 	OPT_REBOOT,
 	OPT_VERIFIED_OFF,
@@ -154,6 +155,8 @@ struct cli_noun {
 
 /* Becomes domus-setup; @argv begins with the noun. Returns an exit code only if that fails. */
 int cli_setup_exec(struct cli *cli, char **argv);
+/* Runs domus-setup with up to six @words, which end with NULL, and waits. Its exit code; it has told any error. */
+int cli_setup_run(struct cli *cli, const char *const *words);
 
 extern const struct cli_verb cli_setup_verbs[], cli_apply_verbs[], cli_diff_verbs[], cli_template_verbs[];
 extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[], cli_guard_verbs[], cli_alert_verbs[],

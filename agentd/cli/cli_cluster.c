@@ -3,6 +3,7 @@
 #include "show.h"
 
 #include "base/mem.h"
+#include "cluster_timing.h"
 #include "cluster_update.h"
 #include "text.h"
 
@@ -67,6 +68,8 @@ const struct cli_verb cli_cluster_verbs[] = {
 	  0 },
 	{ "leave", "[NODE]", 0, 1, OPT(NO_WAIT),
 	  "take this node, or that one, out of the cluster; it must be empty", run_leave, 0 },
+	{ "timing", "[steady|fast]", 0, 1, OPT(KEEP_TOKEN),
+	  "show or change how long a network outage the cluster waits out", cluster_timing, 0 },
 	{ "update", "[NODE...]", 0, -1, OPT(DRY_RUN) | OPT(ONLY_DOMUS) | OPT(REBOOT) | OPT(NO_WAIT) | OPT(FOLLOW) | OPT(CANCEL),
 	  "install new packages on one host after the other, while guests run", cluster_update, 0 },
 	{ 0 }

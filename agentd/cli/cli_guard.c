@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guard: fail over by watchdogs. */
+#include "cluster_timing.h"
 #include "follow.h"
+#include "guard_test.h"
 #include "show.h"
 #include "text.h"
 
@@ -14,10 +16,13 @@
 static void add_row(struct text_table *t, const json_t *node)
 {
 	const json_t *guard = json_object_get(node, "guard");
+	_cleanup_(buf_free) struct buf test = { 0 };
 
+	guard_test_text(json_object_get(guard, "test"), &test);
 	text_cell(t, cli_str(node, "name"));
 	text_cell(t, cli_str(node, "state"));
 	text_cell(t, cli_str(guard, "watchdog"));
+	text_cell(t, buf_cstr(&test));
 	if (cli_bool(guard, "armed")) {
 		text_cellf(t, "%.1f s", (double)cli_int(guard, "ttl_ms") / 1000);
 		text_cell(t, cli_str(guard, "wait"));
@@ -37,9 +42,25 @@ static size_t count_armed(const struct reply *r)
 	return armed;
 }
 
+static bool has_tests(const struct reply *r)
+{
+	json_t *node;
+	size_t i;
+
+	json_array_foreach(json_object_get(r->result, "nodes"), i, node) {
+		const json_t *test = json_object_get(json_object_get(node, "guard"), "test");
+
+		if (test &&
+		    (strcmp(cli_str(test, "state"), "untested") != 0 || *cli_str(test, "aborted")))
+			return true;
+	}
+	return false;
+}
+
 static void show_guard(struct cli *cli, const struct reply *r)
 {
-	static const char *const headers[] = { "NODE", "STATE", "WATCHDOG", "TTL", "WAIT", NULL };
+	static const char *const headers[] = { "NODE", "STATE", "WATCHDOG", "TEST",
+					       "TTL",  "WAIT",  NULL };
 	struct text_table t = text_table(headers);
 	bool on = cli_bool(r->result, "on");
 	json_t *node;
@@ -51,7 +72,8 @@ static void show_guard(struct cli *cli, const struct reply *r)
 		on ? "on" : "off: a lost node's guests wait for a fence device or a person",
 		cli_bool(r->result, "softdog") ? ", and accepts softdog" : "",
 		cli_bool(r->result, "frozen") ? "; this node's guests are frozen" : "");
-	if (on || count_armed(r))
+	cluster_timing_line(cli, json_object_get(r->result, "timing"));
+	if (on || count_armed(r) || has_tests(r))
 		text_table_print(&t, cli->io->out);
 	text_table_free(&t);
 }
@@ -143,5 +165,8 @@ const struct cli_verb cli_guard_verbs[] = {
 	  "freeze nothing; a lost node's guests wait for a fence device or a person", run_off, 0 },
 	{ "status", "", 0, 0, OPT(CURRENT),
 	  "which nodes are guarded, and how long the wait for each is", run_status, 0 },
+	{ "test", "NODE", 1, 1, OPT(YES) | OPT(NO_WAIT),
+	  "let the watchdog of an empty node reset it, and record how long that takes", guard_test,
+	  0 },
 	{ 0 }
 };

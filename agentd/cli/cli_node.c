@@ -101,8 +101,7 @@ static int run_activate(struct cli *cli)
 	return cli_order(cli, METHOD_NODE_ACTIVATE, node_params(cli), done);
 }
 
-/* Whether the person means it: @what of a node does @this. */
-static int confirm(struct cli *cli, const char *what, const char *this)
+int node_confirm(struct cli *cli, const char *what, const char *this)
 {
 	const char *node = cli->args[0];
 	char line[128];
@@ -111,13 +110,13 @@ static int confirm(struct cli *cli, const char *what, const char *this)
 		return 0;
 	if (!cli->io->in_tty)
 		return cli_error(cli, EXIT_USAGE,
-				 "node %s %s: nobody to ask here: say --yes if you mean it", what,
-				 node);
+				 "%s %s %s: nobody to ask here: say --yes if you mean it", cli->noun,
+				 what, node);
 	fprintf(cli->io->err, "%s: %s\nType the node's name to go on: ", node, this);
 	fflush(cli->io->err);
 	if (!cli_read_line(cli, line, sizeof(line)) || strcmp(line, node) != 0)
-		return cli_error(cli, EXIT_REFUSED, "node %s %s: not confirmed, nothing was done",
-				 what, node);
+		return cli_error(cli, EXIT_REFUSED, "%s %s %s: not confirmed, nothing was done",
+				 cli->noun, what, node);
 	return 0;
 }
 
@@ -146,7 +145,7 @@ static int run_fence(struct cli *cli)
 			    .look = fence_look,
 			    .failed_code = 1 };
 	struct reply r = { 0 };
-	int ret = confirm(cli, "fence",
+	int ret = node_confirm(cli, "fence",
 			  "this cuts its power; what runs on it ends at once and is started "
 			  "elsewhere.");
 
@@ -170,7 +169,7 @@ static int run_fence(struct cli *cli)
 static int run_confirm_off(struct cli *cli)
 {
 	char done[160];
-	int ret = confirm(cli, "confirm-off",
+	int ret = node_confirm(cli, "confirm-off",
 			  "is it switched off for certain? Its guests are started elsewhere; if "
 			  "it still runs, they run twice and destroy their disks.");
 
@@ -183,7 +182,7 @@ static int run_confirm_off(struct cli *cli)
 
 static int run_remove(struct cli *cli)
 {
-	int ret = confirm(cli, "remove",
+	int ret = node_confirm(cli, "remove",
 			  "the cluster forgets it and its fence device; it cannot come back but "
 			  "by joining.");
 
@@ -194,7 +193,7 @@ static int run_remove(struct cli *cli)
 static int run_replace(struct cli *cli)
 {
 	char done[128];
-	int ret = confirm(cli, "replace",
+	int ret = node_confirm(cli, "replace",
 			  "the cluster forgets it and its fence device; another node votes in its "
 			  "place.");
 

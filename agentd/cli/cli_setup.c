@@ -7,6 +7,7 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 int cli_setup_exec(struct cli *cli, char **argv)
@@ -25,6 +26,24 @@ int cli_setup_exec(struct cli *cli, char **argv)
 	return cli_error(
 		cli, reply_exit_code(REPLY_FAILED),
 		"setup: this machine has only the command line: apt-get install domus-agent");
+}
+
+int cli_setup_run(struct cli *cli, const char *const *words)
+{
+	const char *argv[8] = { "setup" };
+	int status;
+	pid_t pid;
+
+	for (size_t i = 0; words[i] && i + 2 < ARRAY_SIZE(argv); i++)
+		argv[i + 1] = words[i];
+	fflush(NULL);
+	pid = fork();
+	if (pid == 0)
+		_exit(cli_setup_exec(cli, (char **)argv));
+	if (pid < 0 || waitpid(pid, &status, 0) < 0 || !WIFEXITED(status))
+		return cli_error(cli, reply_exit_code(REPLY_FAILED),
+				 "domus-setup did not finish; run this command again");
+	return WEXITSTATUS(status);
 }
 
 /* Only a command line with an option before the noun comes here. */

@@ -3,6 +3,7 @@
 #include "show.h"
 
 #include "base/mem.h"
+#include "cluster_timing.h"
 #include "cluster_update.h"
 #include "health.h"
 #include "text.h"
@@ -155,6 +156,8 @@ static int show_status(struct cli *cli)
 		if (!r.current)
 			warning(cli, &r);
 		heading(cli, &r);
+		if (*cli_str(r.result, "cluster"))
+			cluster_timing_line(cli, json_object_get(r.result, "timing"));
 		forced(cli, json_object_get(r.result, "forced"));
 		disarmed(cli, json_object_get(r.result, "disarmed"));
 		cluster_update_status(cli, json_object_get(r.result, "update"));

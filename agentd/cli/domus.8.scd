@@ -54,7 +54,7 @@ Options may stand anywhere after the noun.
 
 *status*
 	The cluster at a glance: who leads, the term and the index of the last change that is known here,
-	how long ago the majority was heard; nodes; guests that are in trouble or under way, and counts of the others (*guest list* and
+	how long ago the majority was heard; the timing profile; nodes; guests that are in trouble or under way, and counts of the others (*guest list* and
 	*--json* have them all); alarms, also for a lost node that is not proven off, and for a pool with less than 1 % and 256 MiB free. An alarm about the ledger's
 	disk is told in full by the node that has it; all others tell that this node is silent.
 
@@ -95,12 +95,14 @@ Options may stand anywhere after the noun.
 	Installs new packages on one host after the other. Guests stay, or leave and come back, as the packages
 	need. It stops at the first trouble; the same command follows or resumes it. See *domus-update*(7).
 
+*cluster timing* [steady|fast] [*--keep-token*]
+	Shows the timing profile and how long a network outage the cluster survives, or changes the profile while guests run. See *domus-timing*(7).
+
 *check*
-	What is set up unwisely: a ring without encryption, with one link, or with several of which one is used at a time, options of votequorum under which quorate does not mean a majority,
-	timings of the ring, names of nodes that rules cannot use, too few voters, agents of different versions, nodes without a fence device, programs (with their packages), fence agents or pools that this node lacks, a ledger in memory
-	only, a clock that is not synchronised, no KVM. Each finding has a weight (*error*, *warning*, *note*), why it matters, and what to do. A node can only
-	tell of itself and of what it sees: say it on each. It works without corosync and without a majority, as far as that goes. The exit status is 0
-	when there is nothing but notes, 1 with warnings, 2 with errors (besides 7, 8 and usage as always).
+	Checks the configuration: the ring's encryption, links, timings and quorum options; names of nodes; the number of voters; versions of agents; fence devices and
+	watchdogs; programs, fence agents or pools that this node lacks; a ledger in memory only; the clock; KVM. It also says how long a network outage the cluster survives.
+	Each finding says why it matters and what to do. An *error* or a *warning* names a fault; a *note* is advice. A node tells only what it sees, so run it on every node. It works
+	without corosync and without a majority, as far as that goes. The exit status is 0 when there is nothing but notes, 1 with warnings, 2 with errors (besides 7, 8 and usage as always).
 
 *ledger verify*
 	Has all nodes compare their state after one and the same change, and tells of each whether it is the *same*
@@ -127,6 +129,10 @@ Options may stand anywhere after the noun.
 *guard on* [*--softdog*], *guard off*, *guard status*
 	With the guard on, a lost node's guests start elsewhere without a fence device and without a person: see *domus-guard*(7). *guard on* arms each node that has
 	a watchdog, and says why the others cannot; its exit status is 1 while no node can. *--softdog* accepts the kernel's software watchdog.
+
+*guard test* _NODE_ [*--yes*] [*--no-wait*]
+	Lets the watchdog of an empty node reset it, waits for its boot, and records how long the reset took. Asks for the node's name; *--yes* is for scripts. The exit status is 1 if
+	the host was not reset, or if the test has no result. See *domus-guard*(7).
 
 *request* _ID_
 	What became of an order whose outcome was not known in time (exit code 6). The id stands in the
@@ -732,4 +738,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-site*(5), *domus-install*(7), *domus-template*(7), *domus-backup*(7), *domus-alerts*(7), *domus-fencing*(7), *domus-guard*(7), *domus-rules*(5), *domus-storage*(7), *domus-update*(7); *domus-api*(7): the API that stands behind these commands
+*domus-guest*(5), *domus-site*(5), *domus-install*(7), *domus-template*(7), *domus-backup*(7), *domus-alerts*(7), *domus-fencing*(7), *domus-guard*(7), *domus-timing*(7), *domus-rules*(5), *domus-storage*(7), *domus-update*(7); *domus-api*(7): the API that stands behind these commands

@@ -5,7 +5,9 @@
 #include "base/mem.h"
 #include "text.h"
 
-#define ALONE_US 10000000 /* without the majority for so long: the wait ends */
+#define ALONE_US    10000000 /* without the majority for so long: the wait ends */
+#define STALL_MS    1000     /* five ticks without an answer: the ring stands still */
+#define CATCH_UP_US 2000000  /* in which the leader acts on what has waited */
 
 static void progress(struct follow *f, const struct buf *text)
 {
@@ -71,6 +73,10 @@ static enum verdict judge(struct follow *f, const struct reply *r, struct buf *t
 	note_age(f, r);
 	buf_clear(text);
 	v = f->look(f, r, text);
+	if (r->current && r->age_ms > STALL_MS)
+		f->stalled_us = f->now_us;
+	if (v == FOLLOW_FAILED && f->stalled_us && f->now_us - f->stalled_us < CATCH_UP_US)
+		return FOLLOW_ON;
 	return v == FOLLOW_FAILED && !r->current ? FOLLOW_ON : v;
 }
 

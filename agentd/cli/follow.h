@@ -29,6 +29,7 @@ struct follow {
 	int64_t began_us, now_us;
 
 	int64_t old_since_us;		/* answers are not current since then; 0: they are */
+	int64_t stalled_us;		/* when the ring was last seen standing still; 0: never */
 };
 
 /*
@@ -37,7 +38,8 @@ struct follow {
  *
  * A node that loses the majority meanwhile sees no more of it: that is said at once, and after
  * 10 s it ends with exit code 6. What an old answer says was done was done; what it says has
- * failed is not believed, since the others may be at it.
+ * failed is not believed, since the others may be at it. Nor is it while a ring forms and for a moment after:
+ * nothing can move then.
  */
 int follow(struct follow *f, struct reply *ret);
 

@@ -31,6 +31,7 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_NODE] = { "--node", "NODE", "all events of this node, and of guests on it" },
 	[OPT_CURRENT] = { "--current", NULL, "fail unless the majority confirms that the answer is up to date" },
 	[OPT_SOFTDOG] = { "--softdog", NULL, "accept the kernel's software watchdog, which can hang with the kernel" },
+	[OPT_KEEP_TOKEN] = { "--keep-token", NULL, "leave corosync.conf as it is" },
 	[OPT_ONLY_DOMUS] = { "--only-domus", NULL, "only Domus's own packages" },
 	[OPT_REBOOT] = { "--reboot", "WHEN", "always, never, or auto: if the packages need it (default)" },
 	[OPT_EXIT_CODE] = { "--exit-code", NULL, "for monitoring: one line; exit 0 ok, 1 warning, 2 critical, 3 unknown" },

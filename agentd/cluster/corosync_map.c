@@ -250,8 +250,10 @@ static void read_list(cmap_handle_t h, struct corosync_settings *ret)
 			ret->links = links;
 		ret->nodes++;
 	}
-	if (cmap_get_uint32(h, "nodelist.local_node_pos", &self) == CS_OK && self < ret->nodes)
+	if (cmap_get_uint32(h, "nodelist.local_node_pos", &self) == CS_OK && self < ret->nodes) {
 		ret->self = ret->named[self].node;
+		read_text(h, ret->address, sizeof(ret->address), self, "ring0_addr");
+	}
 }
 
 /* In force is what totem has made of the file: it tells so under runtime.config. */

@@ -39,6 +39,7 @@ struct corosync_named {
 struct corosync_settings {
 	bool known;			/* all that follows could be read */
 	uint32_t self;			/* this node, 0: not in the list */
+	char address[64];		/* its ring0_addr */
 	size_t nodes, links;		/* links: of the node with the fewest */
 	bool link_active;		/* link_mode is active: all links are used at the same time */
 	struct corosync_named named[COROSYNC_NODES_MAX]; /* the first @nodes */

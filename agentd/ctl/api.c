@@ -44,6 +44,7 @@ static void stamp(void *ctx, struct stamp *ret)
 	ret->age_ms = s.ledger.age_us < 0 ? -1 : s.ledger.age_us / US_PER_MS;
 	ret->clock_us = s.clock_us;
 	ret->current = s.current;
+	ret->ring_ms = m->timing.ring_ms;
 }
 
 static void reply(void *ctx, struct ipc_client *client, const char *text, size_t len)
@@ -188,6 +189,27 @@ bool api_order(struct api *api, struct call *call, struct command *c)
 	call->abandon = order_abandon;
 	call_wait(call, PROTO_ORDER_MS, api_order_late);
 	return true;
+}
+
+void api_order_checked(struct api *api, struct call *call, struct command *c, const struct err *err)
+{
+	struct engine_status s;
+	struct jsonw *j;
+
+	engine_status(api->engine, &s);
+	if (!s.current) {
+		call_fail(call, REPLY_NOT_QUORATE, "%s", s.why_not);
+	} else if (err->code) {
+		call_fail_err(call, err);
+	} else if (!call->params.dry_run) {
+		api_order(api, call, c);
+	} else {
+		j = call_result(call);
+		jsonw_object(j);
+		jsonw_kv_bool(j, "here", c->node == s.node);
+		jsonw_object_end(j);
+		call_answer(call);
+	}
 }
 
 void api_order_text(const struct command_id *id, char *ret, size_t size)

@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "check.h"
+#include "pool_route.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -97,8 +98,13 @@ static void judge(struct checking *c)
 	engine_status(e, &status);
 	engine_settings(e, &all.corosync);
 	engine_host(e, &all.host);
-	for (size_t i = 0; i < c->looks.n; i++)
-		vec_push(&pools, c->looks.v[i]->pool);
+	for (size_t i = 0; i < c->looks.n; i++) {
+		struct check_pool *pool = &c->looks.v[i]->pool;
+		const struct pool *p = model_pool(all.model, pool->name);
+
+		pool->on_ring_network = p && pool_route_is_ring(p, all.corosync.address, "/proc/self/mounts");
+		vec_push(&pools, *pool);
+	}
 	all.pools = pools.v;
 	all.n_pools = pools.n;
 	check_all(&all, &found);

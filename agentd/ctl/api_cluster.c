@@ -222,6 +222,7 @@ void api_status(void *ctx, struct call *call)
 	api_nodes_json(api, j);
 	jsonw_key(j, "operations");
 	operations_json(engine_model(api->engine), j);
+	api_timing_json(engine_model(api->engine), j);
 	api_update_json(engine_model(api->engine), j);
 	jsonw_object_end(j);
 	call_answer(call);
@@ -237,6 +238,9 @@ static bool member_ready(void *ctx, struct call *call)
 	engine_status(api->engine, &s);
 	/* Of init, which has a name for it: it is applied after the cluster has opened. */
 	if (call->params.name[0] && !engine_model(api->engine)->cluster[0])
+		return false;
+	/* The next request may need the level that its agents have just agreed on. */
+	if (call->params.name[0] && engine_model(api->engine)->level < s.ledger.version_all)
 		return false;
 	if (s.ledger.role != LEDGER_VOTER || !s.current)
 		return false;

@@ -4,8 +4,7 @@
 #include "check_priv.h"
 
 #include "policy/guard.h"
-
-#define WAIT_LONG_US (15 * US_PER_S)
+#include "policy/watchdog.h"
 
 void api_guard_on(void *ctx, struct call *call)
 {
@@ -21,6 +20,47 @@ void api_guard_off(void *ctx, struct call *call)
 	struct command c = api_command(ctx, call, CMD_GUARD_SET);
 
 	api_order(ctx, call, &c);
+}
+
+void api_guard_test(void *ctx, struct call *call)
+{
+	struct api *api = ctx;
+	struct command c = api_command(api, call, CMD_WATCHDOG_TEST);
+	const struct node *n = api_node(api, call);
+	struct err err = { 0 };
+
+	if (!n)
+		return;
+	c.node = n->id;
+	watchdog_check_test(engine_model(api->engine), n, &err);
+	api_order_checked(api, call, &c, &err);
+}
+
+/* A test says nothing about another driver that has been loaded since. */
+static const char *test_state(const struct node *n)
+{
+	const struct watchdog_run *last = &n->watchdog.last;
+
+	if (watchdog_is_in_test(n))
+		return "running";
+	if (!last->index || (n->terms.lease_ms && strcmp(last->watchdog, n->terms.text) != 0))
+		return "untested";
+	return n->watchdog.failed ? "failed" : "passed";
+}
+
+static void test_json(const struct node *n, struct jsonw *j)
+{
+	const struct watchdog_run *last = &n->watchdog.last;
+
+	jsonw_key(j, "test");
+	jsonw_object(j);
+	jsonw_kv_str(j, "aborted", n->watchdog.aborted[0] ? n->watchdog.aborted : NULL);
+	jsonw_kv_u64(j, "index", last->index);
+	jsonw_kv_u64(j, "measured_ms", last->index ? watchdog_measured_ms(last) : 0);
+	jsonw_kv_str(j, "state", test_state(n));
+	jsonw_kv_u64(j, "timeout_s", last->timeout_s);
+	jsonw_kv_str(j, "watchdog", last->index ? last->watchdog : NULL);
+	jsonw_object_end(j);
 }
 
 static const char *why_unguarded(const struct model *m, const struct node *n)
@@ -41,10 +81,12 @@ void api_guard_json(const struct model *m, const struct node *n, struct jsonw *j
 	jsonw_kv_bool(j, "armed", armed);
 	jsonw_kv_u64(j, "index", n->guard.index);
 	jsonw_kv_bool(j, "settled", n->guard.kept && n->terms.text[0]);
+	test_json(n, j);
 	jsonw_kv_u64(j, "ttl_ms", armed ? guard_ttl_ms(&n->terms) : 0);
 	jsonw_kv_str(j, "wait", armed ? guard_wait_text(n).text : NULL);
 	jsonw_kv_i64(j, "wait_ms", armed ? guard_wait_us(n) / US_PER_MS : 0);
 	jsonw_kv_str(j, "watchdog", armed ? n->terms.text : NULL);
+	jsonw_kv_u64(j, "watchdog_s", armed ? n->terms.watchdog_s : 0);
 	jsonw_kv_str(j, "why_not", armed ? NULL : why_unguarded(m, n));
 	jsonw_object_end(j);
 }
@@ -73,6 +115,7 @@ void api_guard_status(void *ctx, struct call *call)
 	jsonw_array_end(j);
 	jsonw_kv_bool(j, "on", m->guard.on);
 	jsonw_kv_bool(j, "softdog", m->guard.softdog);
+	api_timing_json(m, j);
 	jsonw_object_end(j);
 	call_answer(call);
 }
@@ -124,18 +167,13 @@ void check_guard(const struct check_facts *f, findings *ret)
 {
 	static const struct advice unguarded = {
 		SEVERITY_WARNING, "when it is lost, its guests wait for a fence device or a person",
-		"mend that; the node then arms itself"
+		"fix that; the node then arms itself"
 	};
-	static const struct advice waits[] = {
-		{ SEVERITY_NOTE,
-		  "the guests of a lost node are down for that long, after corosync has noticed "
-		  "the loss",
-		  "a fence device makes it shorter" },
-		{ SEVERITY_WARNING,
-		  "the guests of a lost node are down for that long, after corosync has noticed "
-		  "the loss",
-		  "token: 600 and token_coefficient: 100 in corosync.conf; an arbiter instead of a "
-		  "qdevice; a faster disk for the state folder" },
+	static const struct advice wait = {
+		SEVERITY_NOTE,
+		"the guests of a lost node are down for that long, after corosync has noticed the "
+		"loss",
+		"a fence device makes it shorter"
 	};
 	const struct node *n, *slowest = NULL;
 	struct map_iter it = { 0 };
@@ -149,6 +187,6 @@ void check_guard(const struct check_facts *f, findings *ret)
 			slowest = n;
 	}
 	if (slowest)
-		finding_add(ret, &waits[guard_wait_us(slowest) > WAIT_LONG_US], "guard",
-			    "the wait for an expiry is up to %s", guard_wait_text(slowest).text);
+		finding_add(ret, &wait, "guard", "the wait for an expiry is up to %s",
+			    guard_wait_text(slowest).text);
 }

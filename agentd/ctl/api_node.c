@@ -187,7 +187,7 @@ static void down_late(void *ctx, struct call *call)
 
 	engine_status(api->engine, &s);
 	if (s.current) {
-		call_wait(call, PROTO_ORDER_MS - ALONE_MS, api_order_late);
+		call_wait(call, PROTO_ORDER_MS + 1 - call_ring_wait_ms(call, ALONE_MS), api_order_late);
 		return;
 	}
 	call->abandon(api, call);
@@ -201,7 +201,7 @@ static void down_late(void *ctx, struct call *call)
 static void order_down(struct api *api, struct call *call)
 {
 	if (order_node(api, call, CMD_NODE_SHUTDOWN))
-		call_wait(call, ALONE_MS, down_late);
+		call_wait(call, call_ring_wait_ms(call, ALONE_MS), down_late);
 }
 
 static bool down_ready(void *ctx, struct call *call)
@@ -239,7 +239,7 @@ void api_node_shutdown(void *ctx, struct call *call)
 	if (down_ready(api, call))
 		return;
 	call->ready = down_ready;
-	call_wait(call, ALONE_MS, down_alone);
+	call_wait(call, call_ring_wait_ms(call, ALONE_MS), down_alone);
 }
 
 void api_node_fence(void *ctx, struct call *call)

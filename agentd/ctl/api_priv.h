@@ -50,6 +50,11 @@ void api_fence_gone(struct api *api);
  * once, and the call is over.
  */
 bool api_order(struct api *api, struct call *call, struct command *c);
+/*
+ * The same after a check whose outcome is @err. With the parameter dry_run nothing is ordered, and the answer is {here}: whether
+ * @c is about the node that was asked.
+ */
+void api_order_checked(struct api *api, struct call *call, struct command *c, const struct err *err);
 /* Its outcome is not known in time: answers so. */
 void api_order_late(void *ctx, struct call *call);
 /* An order that names nothing but call's guest, its kind and what the caller has set in @c. */
@@ -91,6 +96,9 @@ void api_backup_alarms(struct api *api, struct jsonw *j);
 void api_guard_json(const struct model *m, const struct node *n, struct jsonw *j);
 const char *api_guest_state(struct api *api, const struct guest *g);
 void api_guard_alarms(const struct model *m, const struct engine_status *s, struct jsonw *j);
+
+/* api_timing.c: the key "timing". */
+void api_timing_json(const struct model *m, struct jsonw *j);
 
 /* api_update.c: the key "update", while one runs or has stopped. */
 void api_update_json(const struct model *m, struct jsonw *j);

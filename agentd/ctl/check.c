@@ -6,6 +6,7 @@
 #include "policy/copies.h"
 #include "base/mem.h"
 #include "policy/lookup.h"
+#include "policy/majority.h"
 #include "policy/nic.h"
 #include "policy/room.h"
 #include "policy/sites.h"
@@ -22,16 +23,6 @@ static const char *const severity_names[SEVERITY_MAX] = {
 	[SEVERITY_ERROR] = "error",
 };
 TABLE_DEFINE(severity, enum severity, SEVERITY_MAX)
-
-/*
- * No message passes while a ring forms anew: measured, 2.2 times the token's time (on three
- * nodes). A migration in its last step waits ten seconds for the other side's word.
- */
-#define STALL_MS(token_ms)  ((token_ms) * 22 / 10)
-#define STALL_TOO_LONG_MS   10000
-#define STALL_LONG_MS	    5000
-#define TOKEN_SHORT_MS	    300 /* a busy host is late by more than that now and then */
-#define COEFFICIENT_HIGH_MS 300
 
 void finding_add(findings *ret, const struct advice *a, const char *about, const char *fmt, ...)
 {
@@ -93,14 +84,14 @@ static void check_crypto(const struct check_facts *f, findings *ret)
 static void check_links(const struct check_facts *f, findings *ret)
 {
 	static const struct advice advice = {
-		SEVERITY_WARNING,
+		SEVERITY_NOTE,
 		"when that one network or its switch fails, nodes lose each other that are well, "
 		"and their guests are recovered elsewhere after they were fenced",
 		"give each node a second address (ring1_addr) in another network, and write \"link_mode: active\" in the section totem"
 	};
 
 	static const struct advice mode = {
-		SEVERITY_WARNING,
+		SEVERITY_NOTE,
 		"when the network in use fails, nodes leave the ring for a moment though the other one works, "
 		"and a node that is well may be fenced",
 		"write \"link_mode: active\" in the section totem of corosync.conf on all nodes, and restart corosync"
@@ -114,58 +105,10 @@ static void check_links(const struct check_facts *f, findings *ret)
 		finding_add(ret, &mode, "corosync", "the ring has %zu links and uses one at a time", f->corosync.links);
 }
 
-static void check_token(const struct check_facts *f, findings *ret)
-{
-	static const struct advice too_long = {
-		SEVERITY_ERROR,
-		"while a ring forms anew no message passes: so long after the loss of any node "
-		"nothing is ordered, and every migration in its last step fails",
-		"token: 600 and token_coefficient: 100 in the section totem of corosync.conf"
-	};
-	static const struct advice is_long = {
-		SEVERITY_WARNING, "the loss of a node is noticed only after that time, and nothing is ordered meanwhile",
-		"token: 600 and token_coefficient: 100 in the section totem of corosync.conf"
-	};
-	static const struct advice is_short = {
-		SEVERITY_WARNING, "a busy host is late by as much now and then: nodes are lost, and fenced, that are well",
-		"token: 600 in the section totem of corosync.conf"
-	};
-	uint32_t token = f->corosync.token_ms, stall = STALL_MS(token);
-
-	if (!f->corosync.known || token == 0)
-		return;
-	if (stall > STALL_TOO_LONG_MS)
-		finding_add(ret, &too_long, "corosync", "the token's time is %" PRIu32 " ms: a ring forms anew in about %" PRIu32 " ms", token, stall);
-	else if (stall > STALL_LONG_MS)
-		finding_add(ret, &is_long, "corosync", "the token's time is %" PRIu32 " ms: a ring forms anew in about %" PRIu32 " ms", token, stall);
-	else if (token < TOKEN_SHORT_MS)
-		finding_add(ret, &is_short, "corosync", "the token's time is %" PRIu32 " ms", token);
-}
-
-static void check_consensus(const struct check_facts *f, findings *ret)
-{
-	static const struct advice consensus = {
-		SEVERITY_WARNING, "a ring forms anew only after it, so every loss of a node takes as much longer",
-		"leave consensus out of corosync.conf: it is 1.2 times the token's then"
-	};
-	static const struct advice coefficient = {
-		SEVERITY_NOTE, "each node beyond two makes the token's time longer by it",
-		"token_coefficient: 100 in the section totem of corosync.conf"
-	};
-	const struct corosync_settings *c = &f->corosync;
-
-	if (!c->known)
-		return;
-	if (c->token_ms && c->consensus_ms > 2 * c->token_ms)
-		finding_add(ret, &consensus, "corosync", "consensus is %" PRIu32 " ms, more than twice the token's time", c->consensus_ms);
-	if (c->nodes > 2 && c->coefficient_ms > COEFFICIENT_HIGH_MS)
-		finding_add(ret, &coefficient, "corosync", "token_coefficient is %" PRIu32 " ms", c->coefficient_ms);
-}
-
 static void check_retransmit(const struct check_facts *f, findings *ret)
 {
 	static const struct advice advice = {
-		SEVERITY_WARNING,
+		SEVERITY_NOTE,
 		"after a network has lost packets the ring can stand still for minutes, and a guard freezes all guests meanwhile",
 		"write \"cancel_token_hold_on_retransmit: yes\" in the section totem of corosync.conf on all nodes, and say corosync-cfgtool -R"
 	};
@@ -217,11 +160,17 @@ static void check_voters(const struct check_facts *f, findings *ret)
 		SEVERITY_WARNING, "both are needed: when one is lost, the other can order nothing, and recover no guest",
 		"add a third node, or an arbiter"
 	};
+	static const struct advice fenced = {
+		SEVERITY_NOTE, "when one is lost, the other goes on only if it can fence it", "add a third node, or an arbiter"
+	};
+	bool survives = true;
 
+	for (size_t i = 0; i < f->voters->n; i++)
+		survives &= !majority_without(f->model, &f->voters->v[i].node, 1).missing;
 	if (f->voters->n == 1)
 		finding_add(ret, &one, "cluster", "there is one voter");
 	else if (f->voters->n == 2)
-		finding_add(ret, &two, "cluster", "there are two voters, and no arbiter");
+		finding_add(ret, survives ? &fenced : &two, "cluster", "there are two voters, and no arbiter");
 }
 
 static void check_joined(const struct check_facts *f, findings *ret)
@@ -388,9 +337,9 @@ static void check_shared(const struct check_facts *f, findings *ret)
 
 static void (*const checks[])(const struct check_facts *, findings *) = {
 	check_current, check_corosync, check_crypto, check_links,  check_ring,
-	check_token,   check_consensus, check_retransmit, check_voters, check_joined, check_fence, check_macs,
+	check_retransmit, check_voters, check_joined, check_fence, check_macs,
 	check_versions, check_memory, check_pools,	check_shared, check_host,
-	check_programs, check_copies, check_guard,
+	check_programs, check_copies, check_guard, check_timing,
 };
 
 void check_all(const struct check_facts *f, findings *ret)

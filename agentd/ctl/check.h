@@ -21,6 +21,7 @@ typedef VEC(struct finding) findings;
 struct check_pool {
 	char name[MODEL_NAME_MAX];
 	struct err err;			/* code 0: its place is there */
+	bool on_ring_network;		/* it is reached through the first link of the ring */
 };
 
 struct check_facts {

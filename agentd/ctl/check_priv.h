@@ -22,6 +22,9 @@ void check_programs(const struct check_facts *f, findings *ret);
 void check_levels(const struct check_facts *f, findings *ret);
 void check_guard(const struct check_facts *f, findings *ret);
 
+/* check_timing.c */
+void check_timing(const struct check_facts *f, findings *ret);
+
 /* check_ring.c */
 void check_ring(const struct check_facts *f, findings *ret);
 

@@ -204,6 +204,14 @@ static const struct dispatch_method *check(struct dispatch *d, struct call *call
 
 /* ---- reads that miss nothing ---- */
 
+int64_t call_ring_wait_ms(const struct call *call, int64_t ms)
+{
+	struct stamp stamp = { 0 };
+
+	call->dispatch->ops->stamp(call->dispatch->ctx, &stamp);
+	return ms + stamp.ring_ms < PROTO_ORDER_MS ? ms + stamp.ring_ms : PROTO_ORDER_MS;
+}
+
 static bool current_ready(void *ctx, struct call *call)
 {
 	struct err err;
@@ -224,7 +232,7 @@ static void current_late(void *ctx, struct call *call)
 		call_fail(call, REPLY_NOT_QUORATE, "not current: %s", err.text);
 	else
 		call_fail(call, REPLY_NOT_QUORATE, "not current: the majority has not answered within %d s",
-			  PROTO_CURRENT_MS / 1000);
+			  (int)(call_ring_wait_ms(call, PROTO_CURRENT_MS) / 1000));
 }
 
 static void handle_when_current(struct dispatch *d, struct call *call)
@@ -236,7 +244,7 @@ static void handle_when_current(struct dispatch *d, struct call *call)
 		return;
 	}
 	call->ready = current_ready;
-	call_wait(call, PROTO_CURRENT_MS, current_late);
+	call_wait(call, call_ring_wait_ms(call, PROTO_CURRENT_MS), current_late);
 }
 
 /* 0 or -EBADMSG; a method that is no read does not know the flag. */

@@ -53,7 +53,11 @@ struct stamp {
 	int64_t age_ms;			/* -1: never */
 	int64_t clock_us;		/* by which its times are stamped; 0: by the wall clock */
 	bool current;
+	uint32_t ring_ms;		/* by which a slow ring makes waits longer; it is in no answer */
 };
+
+/* @ms, and the time in which a slow ring forms; no more than PROTO_ORDER_MS, which clients wait for. */
+int64_t call_ring_wait_ms(const struct call *call, int64_t ms);
 
 struct dispatch_ops {
 	void (*stamp)(void *ctx, struct stamp *ret);

@@ -36,6 +36,7 @@ struct params {
 	bool force, later, now, stop, power_on, state, dry_run, arbiter, sparse, shared, thin, brief;
 	bool with_disks, plain;
 	bool softdog;
+	char profile[PARAMS_NAME_MAX];
 	char nodes[1024], reboot[16];
 	bool only_domus;
 	uint64_t version, level, device, retries, delay_s, patience_s;

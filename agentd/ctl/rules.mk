@@ -8,4 +8,4 @@ ctl.adapters := ctl.c ipc.c qb_loop.c
 ctl.units := dispatch check api_ledger api_agree api_refuse ipc
 test_ipc.may := client
 ctl.units += api_lookup
-ctl.units += meter
+ctl.units += meter pool_route

@@ -398,6 +398,7 @@ static void tick(void *ctx)
 	if (++e->ticks % SYNC_TICKS == 0)
 		e->sync = true;
 	decide_tick(e);
+	watchdog_test_tick(e);
 	lease_tick(e);
 	ledger_tick(e->ledger, env_now(&e->parts.env), engine_clock(e), &out);
 	engine_run(e, &out);

@@ -43,15 +43,16 @@ struct lease {
 		struct guard_stamp sent;
 	} ticks[16];			/* the last ones, by their numbers */
 	struct guard_lease held;	/* the last one that domus-guardd was given */
-	uint64_t thaw;			/* likewise */
+	uint64_t thaw, test;		/* likewise */
+	uint32_t watchdog_s;		/* likewise */
 	bool frozen;			/* as the log has it */
 	struct guard_stamp frozen_at;
 };
 
 /* What this node wants its guard record to say, see terms.c. */
 struct terms {
-	uint32_t ring_ms, disk_ms;	/* @ring_ms 0: not measured */
-	uint64_t measured_term;
+	uint32_t token_ms, ring_ms, disk_ms;	/* @ring_ms 0: not measured */
+	uint64_t measured_term, measured_choice;	/* the model's term and timing.index */
 	struct mono measure_at;
 	struct mono leaves_until;	/* see engine_leave */
 	uint32_t away_s;
@@ -110,6 +111,7 @@ struct engine {
 	struct half half;
 	struct lease lease;
 	struct terms terms;
+	bool reports_test;		/* see watchdog_test.c */
 	VEC(struct absence) absences;
 	struct mono off_ends;		/* up to then a killed `off` may still be on its way; 0: none */
 	engine_watch_fn *watch;
@@ -148,6 +150,9 @@ bool lease_allows(const struct engine *e);
 
 /* terms.c: rules G3, G7, G8 */
 void terms_turn(struct engine *e);		/* while this node is current */
+
+/* watchdog_test.c: rule G7 */
+void watchdog_test_tick(struct engine *e);
 
 /* expiry.c: rule G4 */
 void expiry_turn(struct engine *e);

@@ -3,8 +3,7 @@
 #include "engine/engine_priv.h"
 
 #include "policy/guard.h"
-
-#define SILENCE_LEAST_MS 1500
+#include "policy/timing.h"
 
 static struct guard_stamp stamp(const struct engine *e)
 {
@@ -26,11 +25,30 @@ const struct node *lease_holder(const struct engine *e)
 /* An agent that has had no lease yet may be busy with a long ledger, and the next one would be too. */
 static uint32_t silence_ms(const struct engine *e, const struct node *self)
 {
+	uint32_t least = timing_of(state_model(e->state)->timing.profile)->silence_ms;
 	uint32_t half = self ? guard_ttl_ms(&self->terms) / 2 : 0;
 
 	if (!e->lease.held.length_us)
 		return 0;
-	return half > SILENCE_LEAST_MS ? half : SILENCE_LEAST_MS;
+	if (self && self->terms.updates)
+		half = self->terms.lease_ms / 2;
+	return half > least ? half : least;
+}
+
+/* A timeout has to come with it, and so a lease. A test needs the watchdog also while the guard is off. */
+static bool arms(const struct engine *e, const struct node *self)
+{
+	return engine_current(e) && e->lease.held.record && self && !self->arbiter &&
+	       (!guard_why_rests(state_model(e->state)) || e->lease.test);
+}
+
+/* Nobody counts on the watchdog of a node without a lease. Below level 9 a timeout cannot change safely. */
+static uint32_t granted_s(const struct model *m, const struct node *self)
+{
+	if (m->level < 9)
+		return 0;
+	return self->terms.lease_ms ? self->terms.watchdog_s
+				    : timing_of(m->timing.profile)->watchdog_s;
 }
 
 static void give_order(struct engine *e)
@@ -41,8 +59,10 @@ static void give_order(struct engine *e)
 		.lease = e->lease.held,
 		.thaw = e->lease.thaw,
 		.silence_ms = silence_ms(e, self),
-		.arm = engine_current(e) && self && !self->arbiter && !guard_why_rests(m),
+		.arm = arms(e, self),
 		.softdog = m->guard.softdog,
+		.test = e->lease.test,
+		.watchdog_s = e->lease.watchdog_s,
 	};
 
 	e->parts.guard.ops->order(e->parts.guard.link, &order);
@@ -130,6 +150,8 @@ void lease_turn(struct engine *e)
 		return;
 	e->lease.held = lease;
 	e->lease.thaw = thaw;
+	e->lease.test = lease_holder(e)->watchdog.running.index;
+	e->lease.watchdog_s = granted_s(state_model(e->state), lease_holder(e));
 	give_order(e);
 }
 

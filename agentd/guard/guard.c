@@ -30,11 +30,20 @@ bool guard_expire(struct guard_state *s, struct guard_stamp now)
 	return true;
 }
 
+static void take_lease(struct guard_state *s, const struct guard_order *order)
+{
+	s->lease = order->lease;
+	s->granted_s = order->watchdog_s;
+	if (s->test != order->test)
+		s->unfed = (struct guard_stamp){ 0 };
+	s->test = order->test;
+}
+
 /* A fresh lease alone thaws nothing: the guests may have been given away meanwhile (rule G6). */
 bool guard_obey(struct guard_state *s, const struct guard_order *order, struct guard_stamp now)
 {
 	if (order->lease.record)
-		s->lease = order->lease;
+		take_lease(s, order);
 	if (s->phase == GUARD_RUNS || order->thaw != s->freezes ||
 	    guard_left_us(&s->lease, now) <= 0)
 		return false;
@@ -44,7 +53,25 @@ bool guard_obey(struct guard_state *s, const struct guard_order *order, struct g
 
 bool guard_may_feed(const struct guard_state *s, struct guard_stamp now)
 {
+	if (guard_starves(s))
+		return false;
 	if (s->phase == GUARD_RUNS)
 		return guard_left_us(&s->lease, now) > 0;
 	return s->phase == GUARD_STILL;
+}
+
+uint32_t guard_timeout_s(const struct guard_state *s)
+{
+	return s->granted_s ?: GUARD_WATCHDOG_S;
+}
+
+void guard_fed(struct guard_state *s, struct guard_stamp before)
+{
+	if (s->test && s->watchdog_s)
+		s->unfed = before;
+}
+
+bool guard_starves(const struct guard_state *s)
+{
+	return s->unfed.boot_us != 0;
 }

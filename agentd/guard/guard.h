@@ -7,7 +7,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#define GUARD_WATCHDOG_S 4
+#define GUARD_WATCHDOG_S 4  /* the timeout unless the agent grants one */
+#define GUARD_PLANNED_S  60 /* the timeout for an update or a reload */
 #define GUARD_TEXT_MAX   200
 
 /* One moment by CLOCK_BOOTTIME, which counts a suspend, and CLOCK_MONOTONIC_RAW, which NTP cannot slow. */
@@ -35,6 +36,10 @@ struct guard_order {
 	uint32_t silence_ms;      /* the agent is killed after so long without an order; 0: never */
 	uint8_t arm;              /* take the watchdog; it is fed for the rest of this boot then */
 	uint8_t softdog;          /* the operator accepts softdog */
+	/* These two count only with a lease. */
+	uint64_t test; /* ledger index of the watchdog's test that is to run; 0: none */
+	uint32_t
+		watchdog_s; /* the timeout that the lease's record allows; 0: the agent grants none */
 };
 
 enum guard_phase {
@@ -50,6 +55,12 @@ struct guard_state {
 	uint32_t phase;   /* enum guard_phase; the caller sets GUARD_STILL, and may take it back */
 	uint32_t watchdog_s;       /* as read back; 0: no watchdog is held that rule G7 accepts */
 	char text[GUARD_TEXT_MAX]; /* the watchdog's name; or why there is none; "": not tried */
+	uint64_t test;             /* as ordered */
+	struct guard_stamp unfed;  /* the last feed before @test; zero: that is still to come */
+	uint32_t granted_s;        /* the order's @watchdog_s */
+	uint32_t planned_s;  /* the timeout that an update or a reload waits for; 0: none does */
+	uint32_t adjustable; /* this domus-guardd knows the members from @test on */
+	uint32_t unused;
 };
 
 /* Begins a freeze if the lease has run out. True: the caller has to stop the guests now. */
@@ -60,6 +71,12 @@ bool guard_expire(struct guard_state *s, struct guard_stamp now);
  */
 bool guard_obey(struct guard_state *s, const struct guard_order *order, struct guard_stamp now);
 bool guard_may_feed(const struct guard_state *s, struct guard_stamp now);
+/* The timeout to feed with. */
+uint32_t guard_timeout_s(const struct guard_state *s);
+/* Call it after each feed, with the time just before. That feed is the last one if a test is ordered. */
+void guard_fed(struct guard_state *s, struct guard_stamp before);
+/* The watchdog is left to reset the host, for a test. */
+bool guard_starves(const struct guard_state *s);
 
 /* The agent's way to domus-guardd. No call blocks. */
 struct guard_ops {

@@ -88,6 +88,18 @@ static bool write_out_process(void *ctx, const char *pid)
 	return all;
 }
 
+bool cgroup_can_settle(int pid, int fd)
+{
+	struct file_text t = file_read(FMT("/proc/%d/task/%d/stat", pid, pid));
+	int pidfd = pidfd_open(pid, 0), ours = pidfd_getfd(pidfd, fd, 0);
+	bool good = t.text[0] && ours >= 0 &&
+		    sync_file_range(ours, 0, 0, SYNC_FILE_RANGE_WRITE_AND_WAIT) == 0;
+
+	close(ours);
+	close(pidfd);
+	return good;
+}
+
 bool cgroup_settle(const char *cgroup)
 {
 	return (reports(cgroup, "frozen 1") ||

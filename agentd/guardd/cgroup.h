@@ -16,6 +16,8 @@ bool cgroup_kill(const char *cgroup);
  * holds nothing unwritten of its open files. Blocks while the storage does not take those writes.
  */
 bool cgroup_settle(const char *cgroup);
+/* Makes the system calls of cgroup_settle for one regular file of one process. False: one is denied. */
+bool cgroup_can_settle(int pid, int fd);
 bool cgroup_has_id(const char *cgroup, uint64_t id);
 
 #endif

@@ -77,3 +77,9 @@ bool orphans_end(orphans_ours_fn *ours, void *ctx)
 {
 	return end_family(AF_INET, ours, ctx) && end_family(AF_INET6, ours, ctx);
 }
+
+/* No connection has these ports, and a kernel that can destroy one says so. */
+bool orphans_can_be_ended(void)
+{
+	return destroy(&(struct inet_diag_msg){ .idiag_family = AF_INET });
+}

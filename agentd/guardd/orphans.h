@@ -12,5 +12,7 @@ typedef bool orphans_ours_fn(void *ctx, uint64_t cgroup, unsigned port);
 
 /* Destroys the connections that @ours claims. False: one is left, or the kernel does not list them. */
 bool orphans_end(orphans_ours_fn *ours, void *ctx);
+/* Whether the kernel would destroy such a connection for this process. */
+bool orphans_can_be_ended(void);
 
 #endif

@@ -5,6 +5,9 @@
 #include "base/mono.h"
 #include "freeze.h"
 #include "guard/link.h"
+#include "planned.h"
+#include "rehearsal.h"
+#include "sleep.h"
 #include "watchdog.h"
 
 #include <errno.h>
@@ -47,6 +50,8 @@ struct guardd {
 	struct guard_stamp judged_at, expired_at;
 	bool impatient; /* this freeze has lasted PATIENCE_US */
 	bool ends;
+	bool rehearsed; /* a freeze can make all its system calls */
+	struct planned planned;
 	struct freeze freeze;
 };
 
@@ -70,6 +75,8 @@ static void recall(struct guardd *g)
 	g->watchdog.holder = m.holder;
 	g->softdog = m.softdog;
 	g->state = m.state;
+	g->state.adjustable = 1;
+	g->watchdog.wanted_s = (int)guard_timeout_s(&g->state);
 	g->expired_at = guard_now();
 	if (g->state.phase == GUARD_RUNS)
 		freeze_thaw(&g->freeze);
@@ -168,6 +175,16 @@ static void stop_writers(struct guardd *g)
 	}
 }
 
+static const char *why_no_freeze(struct guardd *g)
+{
+	const char *why_not = freeze_prepare(&g->freeze);
+
+	if (!why_not && !g->rehearsed)
+		why_not = rehearse_freeze(g->conf->cgroup);
+	g->rehearsed = !why_not;
+	return why_not;
+}
+
 static void arm(struct guardd *g)
 {
 	struct guard_state *s = &g->state, before = *s;
@@ -177,9 +194,11 @@ static void arm(struct guardd *g)
 		return;
 	g->judged = true;
 	g->judged_at = guard_now();
-	why_not = freeze_prepare(&g->freeze);
+	why_not = why_no_freeze(g);
 	if (!why_not || g->watchdog.holder)
 		watchdog_take(&g->watchdog, g->softdog, s);
+	if (!why_not && s->watchdog_s)
+		why_not = sleep_forbid();
 	if (why_not) {
 		s->watchdog_s = 0;
 		snprintf(s->text, sizeof(s->text), "%s", why_not);
@@ -189,16 +208,45 @@ static void arm(struct guardd *g)
 		file_log(FMT("%s: %s", s->watchdog_s ? "armed" : "not armed", s->text));
 }
 
+/* A new timeout is judged like a new device. */
+static void follow_grant(struct guardd *g)
+{
+	int wanted_s = (int)guard_timeout_s(&g->state);
+
+	g->judged &= wanted_s == g->watchdog.wanted_s;
+	g->watchdog.wanted_s = wanted_s;
+}
+
 /* A pause between the look at the clock and the feed gives the watchdog time that the others do not wait. */
 static void feed(struct guardd *g)
 {
-	if (!guard_may_feed(&g->state, guard_now()))
+	struct guard_stamp before = guard_now();
+
+	if (!guard_may_feed(&g->state, before))
 		return;
+	follow_grant(g);
 	if (g->agent.arms || g->watchdog.holder)
 		arm(g);
 	watchdog_feed(&g->watchdog);
 	if (!guard_may_feed(&g->state, guard_now()))
 		watchdog_set_shortest(&g->watchdog);
+	else
+		guard_fed(&g->state, before);
+	if (!guard_starves(&g->state))
+		return;
+	remember(g);
+	file_log(FMT("testing the watchdog: it should reset this host in %d s",
+		     g->watchdog.timeout_s));
+}
+
+/* Rule G8. Nothing feeds while the new program is read from the disk. */
+static void reload(struct guardd *g)
+{
+	g->planned.reloads = false;
+	if (!g->state.lease.length_us)
+		watchdog_set_longest(&g->watchdog);
+	execv(g->conf->program, g->conf->argv);
+	file_log(FMT("cannot run %s (%m): the old program goes on", g->conf->program));
 }
 
 /* Rule G8. No process will watch the lease after this one, so the lease ends now. */
@@ -209,8 +257,8 @@ static void hear_signal(struct guardd *g)
 	if (read(g->conf->signals, &info, sizeof(info)) <= 0 || g->ends)
 		return;
 	if (info.ssi_signo == SIGHUP) {
-		execv(g->conf->program, g->conf->argv);
-		file_log(FMT("cannot run %s (%m): the old program goes on", g->conf->program));
+		g->planned.reloads = true;
+		file_log("reloading as soon as the cluster allows a longer watchdog time");
 		return;
 	}
 	g->ends = true;
@@ -244,6 +292,8 @@ static void do_round(struct guardd *g)
 		freeze_end_tools(&g->freeze);
 	remember(g);
 	feed(g);
+	if (planned_step(&g->planned, &g->watchdog, &g->state) && !g->ends)
+		reload(g);
 	tell_agent(&g->agent, &g->state);
 }
 
@@ -253,6 +303,7 @@ void serve(const struct serve_conf *conf)
 		.conf = conf,
 		.agent = { .fd = -1, .pidfd = -1 },
 		.watchdog = { .path = conf->watchdog, .fd = -1 },
+		.planned = { .run_dir = conf->run_dir },
 		.freeze = { .run_dir = conf->run_dir, .slice = conf->cgroup },
 	};
 

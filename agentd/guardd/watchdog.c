@@ -43,21 +43,33 @@ static bool set_timeout(struct watchdog *w, int seconds)
 	return true;
 }
 
+/* True: the device was fed by that. One that rounds the new timeout up must not stay there. */
+static bool change_timeout(struct watchdog *w)
+{
+	if (set_timeout(w, w->wanted_s) && w->timeout_s == w->wanted_s)
+		return true;
+	return w->kept_s && w->timeout_s != w->kept_s && set_timeout(w, w->kept_s);
+}
+
 void watchdog_feed(struct watchdog *w)
 {
-	if (w->fd >= 0 && (w->timeout_s == GUARD_WATCHDOG_S || !set_timeout(w, GUARD_WATCHDOG_S)))
+	if (w->fd < 0)
+		return;
+	if (w->timeout_s == w->wanted_s || !change_timeout(w))
 		ioctl(w->fd, WDIOC_KEEPALIVE, NULL);
+	if (w->timeout_s == w->wanted_s)
+		w->kept_s = w->wanted_s;
 }
 
 void watchdog_set_shortest(struct watchdog *w)
 {
-	for (int s = 1; w->fd >= 0 && s < GUARD_WATCHDOG_S && !set_timeout(w, s);)
+	for (int s = 1; w->fd >= 0 && s < w->wanted_s && !set_timeout(w, s);)
 		s++;
 }
 
 void watchdog_set_longest(struct watchdog *w)
 {
-	for (int s = LONGEST_S; w->fd >= 0 && s > GUARD_WATCHDOG_S && !set_timeout(w, s);)
+	for (int s = LONGEST_S; w->fd >= 0 && s > w->wanted_s && !set_timeout(w, s);)
 		s -= 1 + s / 32;
 }
 
@@ -67,7 +79,7 @@ static bool is_of_hardware(void *ctx, const char *flag)
 	return strcmp(flag, "hypervisor") != 0;
 }
 
-static bool check_before_opening(struct attempt *a, bool softdog)
+static bool check_before_opening(struct attempt *a, bool softdog, int timeout_s)
 {
 	if (!file_each_word("/proc/cpuinfo", is_of_hardware, NULL))
 		return REFUSE(a, "this host is a virtual machine, whose watchdog stops when it is "
@@ -84,8 +96,8 @@ static bool check_before_opening(struct attempt *a, bool softdog)
 			      "%s is softdog, which a hung kernel can stop: load the board's "
 			      "driver instead, or say domus guard on --softdog",
 			      a->device);
-	if (atoi(READ(ATTRIBUTE(a, "min_timeout"))) > GUARD_WATCHDOG_S)
-		return REFUSE(a, "%s cannot be set to %d s: " OTHER, a->device, GUARD_WATCHDOG_S);
+	if (atoi(READ(ATTRIBUTE(a, "min_timeout"))) > timeout_s)
+		return REFUSE(a, "%s cannot be set to %d s: " OTHER, a->device, timeout_s);
 	return true;
 }
 
@@ -150,9 +162,12 @@ static bool has_no_way_out(const struct attempt *a)
 static bool check_open(struct watchdog *w, struct attempt *a)
 {
 	watchdog_feed(w);
-	if (w->timeout_s != GUARD_WATCHDOG_S)
+	if (w->timeout_s != w->wanted_s) {
+		if (w->wanted_s > w->kept_s)
+			w->longest_s = w->kept_s;
 		return REFUSE(a, "%s does not keep a timeout of %d s: " OTHER, a->device,
-			      GUARD_WATCHDOG_S);
+			      w->wanted_s);
+	}
 	file_write(ATTRIBUTE(a, "nowayout"), "1");
 	return has_no_way_out(a) ||
 	       REFUSE(a, "%s can be stopped: load its driver with nowayout=1", a->device);
@@ -171,7 +186,7 @@ static bool open_device(struct watchdog *w, struct attempt *a)
 	}
 	if (!check_open(w, a) && !has_no_way_out(a) && write(w->fd, "V", 1) == 1) { /* V stops it */
 		close(w->fd);
-		*w = (struct watchdog){ .path = w->path, .fd = -1 };
+		*w = (struct watchdog){ .path = w->path, .fd = -1, .wanted_s = w->wanted_s };
 		return false;
 	}
 	start_holder(w);
@@ -185,13 +200,14 @@ void watchdog_take(struct watchdog *w, bool softdog, struct guard_state *s)
 
 	if (!realpath(strcmp(w->path, OLD_NAME) ? w->path : OLD_NAME "0", a.device))
 		snprintf(a.device, sizeof(a.device), "%s", w->path);
-	good = check_before_opening(&a, softdog);
+	good = check_before_opening(&a, softdog, w->wanted_s);
+	w->longest_s = w->longest_s ?: atoi(READ(ATTRIBUTE(&a, "max_timeout")));
 	if (w->fd < 0 && w->holder)
 		ask_holder(w, &a);
 	if (w->fd < 0 && (good || w->holder))
 		good &= open_device(w, &a);
 	good = good && check_open(w, &a);
-	s->watchdog_s = good ? GUARD_WATCHDOG_S : 0;
+	s->watchdog_s = good ? (uint32_t)w->wanted_s : 0;
 	snprintf(s->text, sizeof(s->text), "%.*s", GUARD_TEXT_MAX - 1,
 		 good ? READ(ATTRIBUTE(&a, "identity")) : a.why.text);
 }

@@ -13,6 +13,9 @@ struct watchdog {
 	int fd;        /* -1: not open */
 	int holder;    /* its pid; 0: the device was not taken in this boot */
 	int timeout_s; /* as read back; 0: not known */
+	int wanted_s;  /* the caller's: the timeout to feed with */
+	int kept_s;    /* the last @wanted_s that the device has kept; 0: none */
+	int longest_s; /* that the device can keep, as far as is known; 0: any */
 };
 
 /*
@@ -20,7 +23,7 @@ struct watchdog {
  * A device that cannot be stopped any more stays open even if it is refused, and has to be fed.
  */
 void watchdog_take(struct watchdog *w, bool softdog, struct guard_state *s);
-/* These three feed it, and do nothing while it is not open. A plain feed restores the usual timeout. */
+/* These three feed it, and do nothing while it is not open. A plain feed sets @wanted_s. */
 void watchdog_feed(struct watchdog *w);
 void watchdog_set_shortest(struct watchdog *w);
 void watchdog_set_longest(struct watchdog *w);

@@ -158,9 +158,12 @@ static const struct key node_keys[] = {
 	{ "ruled", FLAG, false },
 	{ "since_us", TIME, false },
 	{ "fenced_by", NAME, false },
+	{ "guard_bite_ms", COUNT, false },
 	{ "guard_disk_ms", COUNT, false },
 	{ "guard_lease_ms", COUNT, false },
+	{ "guard_least_ms", COUNT, false },
 	{ "guard_ring_ms", COUNT, false },
+	{ "guard_tested", FLAG, false },
 	{ "guard_watchdog_s", COUNT, false },
 	{ "facts", KEY_OBJECT, 0, FACTS_MAX, false },
 	{ "offers", WORDS, false },
@@ -201,10 +204,14 @@ static void read_guard(json_t *item, struct node *n)
 	n->terms.disk_ms = (uint32_t)key_number(item, "guard_disk_ms", 0);
 	n->terms.ring_ms = (uint32_t)key_number(item, "guard_ring_ms", 0);
 	n->terms.watchdog_s = (uint32_t)key_number(item, "guard_watchdog_s", 0);
+	n->terms.least_ms = (uint32_t)key_number(item, "guard_least_ms", 0);
+	n->watchdog.last.index = key_bool(item, "guard_tested", false);
 	if (n->terms.lease_ms)
 		n->guard = (struct node_guard){ .index = 1,
 						.kept = true,
 						.bound_ms = n->terms.lease_ms,
+						.bite_ms = (uint32_t)key_number(item,
+										"guard_bite_ms", 0),
 						.absent = !node_online(n) };
 }
 
@@ -516,6 +523,8 @@ static const struct key root_keys[] = {
 	{ "time_us", TIME, false },
 	{ "level", KEY_NUMBER, 0, LEVEL_MAX, false },
 	{ "disarmed", FLAG, false },
+	{ "steady", FLAG, false },
+	{ "ring_ms", COUNT, false },
 	{ "policy", KEY_TEXT, 0, OUTLINE_BYTES_MAX, false },
 	{ "nodes", KEY_ARRAY, 0, OUTLINE_NODES_MAX, true },
 	{ "pools", KEY_ARRAY, 0, OUTLINE_NODES_MAX, false },
@@ -568,6 +577,8 @@ static int read_root(struct reading *r, json_t *root)
 	r->m->term = 1;
 	r->m->level = (uint32_t)key_number(root, "level", 0);
 	r->m->disarmed.index = key_bool(root, "disarmed", false);
+	r->m->timing.profile = key_bool(root, "steady", false) ? PROFILE_STEADY : PROFILE_FAST;
+	r->m->timing.ring_ms = (uint32_t)key_number(root, "ring_ms", 0);
 	if (read_policy(r, key_text(root, "policy", NULL)) < 0 ||
 	    read_each(r, root, "nodes", node_keys, read_node, NULL) < 0 ||
 	    read_each(r, root, "pools", pool_keys, read_pool, NULL) < 0)

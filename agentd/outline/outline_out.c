@@ -8,6 +8,7 @@
 #include "policy/lookup.h"
 #include "policy/sites.h"
 #include "policy/guard.h"
+#include "policy/watchdog.h"
 
 #include <string.h>
 
@@ -215,9 +216,15 @@ static void node_out(struct jsonw *j, const struct node *n, const offers *common
 	model_json_facts(j, &n->facts);
 	jsonw_kv_str(j, "fenced_by", device_proves(n) ? n->fence_agent : NULL);
 	if (guard_proves(n)) {
+		if (n->guard.bite_ms)
+			jsonw_kv_u64(j, "guard_bite_ms", n->guard.bite_ms);
 		jsonw_kv_u64(j, "guard_disk_ms", n->terms.disk_ms);
 		jsonw_kv_u64(j, "guard_lease_ms", n->guard.bound_ms);
+		if (n->terms.least_ms)
+			jsonw_kv_u64(j, "guard_least_ms", n->terms.least_ms);
 		jsonw_kv_u64(j, "guard_ring_ms", n->terms.ring_ms);
+		if (watchdog_has_passed(n, n->terms.text))
+			jsonw_kv_bool(j, "guard_tested", true);
 		jsonw_kv_u64(j, "guard_watchdog_s", n->terms.watchdog_s);
 	}
 	jsonw_kv_u64(j, "id", n->id);
@@ -261,6 +268,10 @@ static void cluster_out(const struct model *m, const struct map *listed, const s
 	if (m->policies.n)
 		jsonw_kv_str(&j, "policy", m->policies.v[m->policies.n - 1].text);
 	pools_out(&j, m);
+	if (m->timing.ring_ms)
+		jsonw_kv_u64(&j, "ring_ms", m->timing.ring_ms);
+	if (m->timing.profile == PROFILE_STEADY)
+		jsonw_kv_bool(&j, "steady", true);
 	jsonw_kv_i64(&j, "time_us", m->time_us);
 	jsonw_kv_u64(&j, "version", 1);
 	jsonw_object_end(&j);

@@ -97,10 +97,12 @@ Later versions may add members to any of them, and never take one away.
 *domus export* prints what planning needs of a cluster, and *--from* reads it; other programs may write one by hand or by their own means. It holds no secrets, no
 specifications and nothing that is under way. "?" marks members that may be left out or null; unknown ones are refused.
 
-	{"format":"domus-outline", "version":1, cluster?, index?, time_us?, policy?, level?, disarmed?, nodes:[...], pools?:[...], guests:[...]}
+	{"format":"domus-outline", "version":1, cluster?, index?, time_us?, policy?, level?, disarmed?, steady?, ring_ms?, nodes:[...], pools?:[...], guests:[...]}
+
+_steady_: the cluster has that timing profile. _ring_ms_: corosync's token timeout plus twice its consensus, where that is more than 4000.
 
 A node
-	{name, memory_mib, id?, cpus?, state?, ruled?, since_us?, fenced_by?, facts?, guard_lease_ms?, guard_ring_ms?, guard_disk_ms?, guard_watchdog_s?, offers?}.
+	{name, memory_mib, id?, cpus?, state?, ruled?, since_us?, fenced_by?, facts?, guard_lease_ms?, guard_ring_ms?, guard_disk_ms?, guard_watchdog_s?, guard_least_ms?, guard_bite_ms?, guard_tested?, offers?}.
 	_state_ is online (the default), maintenance, away, lost, fenced or arbiter. _ruled_: a rule and not a person keeps it in maintenance. Without _fenced_by_ and _guard_lease_ms_ a
 	person has to confirm that the node is off.
 

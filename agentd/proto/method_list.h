@@ -43,8 +43,14 @@ METHOD(GUARD_ON, guard_on, "guard.on", OPERATE,
 METHOD(GUARD_OFF, guard_off, "guard.off", OPERATE,
        "no node freezes its guests any more, and expiry proves nothing")
 METHOD(GUARD_STATUS, guard_status, "guard.status", READ,
-       "{on, softdog, frozen, nodes: [{name, state, guard: {armed, settled, index, watchdog, "
-       "why_not, ttl_ms, wait_ms, wait}}]}")
+       "{on, softdog, frozen, timing, nodes: [{name, state, guard: {armed, settled, index, "
+       "watchdog, watchdog_s, why_not, ttl_ms, wait_ms, wait, test: {state, index, watchdog, "
+       "timeout_s, measured_ms, aborted}}}]}; a test's state is untested, running, passed or "
+       "failed")
+METHOD(GUARD_TEST, guard_test, "guard.test", OPERATE,
+       "lets the watchdog of an empty node reset it; guard.status has the result after its boot. "
+       "dry_run only checks, and answers {here}: whether that is the node that was asked",
+       NEEDS(NODE, node), MAY(BOOL, dry_run))
 
 METHOD(CLUSTER_INIT, cluster_init, "cluster.init", OPERATE,
        "gives birth to a cluster on the node that is asked; answers when it is open",
@@ -53,6 +59,15 @@ METHOD(CLUSTER_JOIN, cluster_join, "cluster.join", OPERATE,
        "asks to be let in; answers when the node is a voter and has caught up; an arbiter votes "
        "and owns nothing",
        MAY(BOOL, arbiter))
+METHOD(CLUSTER_TIMING, cluster_timing, "cluster.timing", READ,
+       "{profile, chosen, least_ttl_ms, watchdog_s, fence_delay_s, token_ms, lagging: [node], "
+       "unfenced_ms, unfrozen_ms}; the last two are the longest network outages without fencing "
+       "and "
+       "without a freeze, or null for any. The first five are also the key timing of status")
+METHOD(CLUSTER_SET_TIMING, cluster_set_timing, "cluster.set-timing", OPERATE,
+       "steady or fast, for leases, watchdogs and fencing; it does not change corosync's token. "
+       "dry_run only checks",
+       NEEDS(NAME, profile), MAY(BOOL, dry_run))
 METHOD(CLUSTER_LEAVE, cluster_leave, "cluster.leave", OPERATE,
        "that node, or the one that is asked; goes on until node.list does not have it",
        MAY(NODE, node))

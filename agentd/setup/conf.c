@@ -2,10 +2,11 @@
  * Reads and edits corosync.conf, which has one item a line. */
 #include "conf.h"
 
-#define DEPTH_MAX        8
-#define DEFAULT_TOKEN_MS 3000 /* corosync's */
+#define DEPTH_MAX         8
+#define DEFAULT_TOKEN_MS  3000 /* corosync's */
 /* A token passes up to 16 hosts, half a round trip each, and is sent five times before it is lost. */
-#define TRIPS_PER_TOKEN  40
+#define TRIPS_PER_TOKEN   40
+#define JOIN_TOKEN_MAX_MS 4000 /* hosts of an older version refuse a longer one */
 
 /* A walk over the lines. */
 struct line {
@@ -206,11 +207,19 @@ struct conf_change conf_removal(const struct conf *c, const struct conf_node *no
 	return (struct conf_change){ .node = *node, .version = version ? version + 1 : 0 };
 }
 
+struct conf_change conf_token_change(const struct conf *c, unsigned token_ms)
+{
+	struct conf_change change = conf_removal(c, &(struct conf_node){ .name = "" });
+
+	change.token_ms = token_ms;
+	return change;
+}
+
 struct conf_change conf_addition(const struct conf *c, const struct conf_node *node,
 				 unsigned round_trip_us)
 {
 	unsigned needed =
-		MIN((round_trip_us / 1000 * TRIPS_PER_TOKEN + 99) / 100 * 100, CONF_TOKEN_MAX_MS);
+		MIN((round_trip_us / 1000 * TRIPS_PER_TOKEN + 99) / 100 * 100, JOIN_TOKEN_MAX_MS);
 	const struct conf_node *listed = conf_find(c, node->name);
 	struct conf_change change = conf_removal(c, node);
 
@@ -249,7 +258,7 @@ int conf_apply(const struct conf *c, const struct conf_change *change, const cha
 	       struct err *ret_err)
 {
 	const struct conf_node *node = &change->node, *listed = conf_find(c, node->name);
-	bool there = listed && listed->id == node->id;
+	bool there = node->id && listed && listed->id == node->id;
 	const char *text = c->text;
 
 	if (!c->n_nodes || (change->add && c->n_nodes == CONF_NODES_MAX))

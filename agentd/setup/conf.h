@@ -12,9 +12,8 @@
 #define CONF_NAME         "[A-Za-z0-9][A-Za-z0-9._-]{0,62}" /* of a node or a cluster */
 #define CONF_LINKS_MAX    8
 #define CONF_NODES_MAX    64
-#define CONF_TOKEN_MS     600
 #define CONF_TOKEN_MIN_MS 300
-#define CONF_TOKEN_MAX_MS 4000 /* a longer one fails the last step of migrations */
+#define CONF_TOKEN_MAX_MS 10000
 
 struct conf_node {
 	const char *name;
@@ -31,10 +30,10 @@ struct conf {
 
 /* What every host does to its own file. Doing it twice is the same as doing it once. */
 struct conf_change {
-	bool add; /* or remove */
-	struct conf_node node;
-	unsigned token_ms; /* 0: as it is */
-	unsigned version;  /* totem.config_version; 0: the file has none */
+	bool add;              /* or remove */
+	struct conf_node node; /* id 0: the list of nodes stays as it is */
+	unsigned token_ms;     /* 0: as it is */
+	unsigned version;      /* totem.config_version; 0: the file has none */
 	unsigned
 		reloader; /* the node that reloads the ring once @node has left it; 0: the caller */
 };
@@ -54,6 +53,7 @@ const char *conf_new(const char *cluster, const struct conf_node *first, unsigne
 struct conf_change conf_addition(const struct conf *c, const struct conf_node *node,
 				 unsigned round_trip_us);
 struct conf_change conf_removal(const struct conf *c, const struct conf_node *node);
+struct conf_change conf_token_change(const struct conf *c, unsigned token_ms);
 /* -EEXIST: another node has that name, id or address. -EINVAL: the links are not the ring's. */
 int conf_apply(const struct conf *c, const struct conf_change *change, const char **ret_text,
 	       struct err *ret_err);

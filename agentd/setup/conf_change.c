@@ -23,7 +23,8 @@ int conf_change_in(const json_t *json, struct conf_change *ret, struct err *ret_
 		.version = number_at(json, "version"),
 		.reloader = number_at(json, "reloader"),
 	};
-	bool fine = matches(CONF_NAME, c.node.name) && c.node.id;
+	bool fine =
+		c.node.id ? matches(CONF_NAME, c.node.name) : !c.add && !*c.node.name && c.token_ms;
 
 	fine &= !c.token_ms || (c.token_ms >= CONF_TOKEN_MIN_MS && c.token_ms <= CONF_TOKEN_MAX_MS);
 	for (size_t i = 0; i < CONF_LINKS_MAX; i++) {

@@ -147,6 +147,27 @@ static void setup_clear(struct setup *s)
 	SSL_free(s->inviter);
 }
 
+static int exit_status(int code)
+{
+	for (size_t i = 0; i < G_N_ELEMENTS(statuses); i++)
+		if (statuses[i].code == code)
+			return statuses[i].status;
+	return EXIT_REFUSED;
+}
+
+/* For `domus cluster timing`. */
+static int change_token(const char *profile, bool dry_run)
+{
+	struct err err;
+	int r = token_follow(profile, dry_run, &err);
+
+	if (r < 0)
+		fprintf(stderr, "domus: cluster timing: %s: %s\n",
+			dry_run ? "nothing was changed" : "not finished, so run it again",
+			err.text);
+	return exit_status(r);
+}
+
 int main(int argc, char **argv)
 {
 	_cleanup_(setup_clear) struct setup s = { .facts = json_object(),
@@ -162,6 +183,8 @@ int main(int argc, char **argv)
 	unsetenv("DOMUS_HOST");
 	if (argc == 2 && g_str_equal(argv[1], "--take-change"))
 		return take_change();
+	if (argc == 3 && matches("--(check|set)-token", argv[1]))
+		return change_token(argv[2], g_str_equal(argv[1], "--check-token"));
 	r = options_read(&s, argc, argv, &err);
 	if (r == 0 && s.options[OPTION_HELP])
 		options_help();
@@ -170,8 +193,5 @@ int main(int argc, char **argv)
 	fflush(stdout);
 	if (r < 0)
 		fprintf(stderr, "domus: setup: %s\n", err.text);
-	for (size_t i = 0; i < G_N_ELEMENTS(statuses); i++)
-		if (statuses[i].code == r)
-			return statuses[i].status;
-	return EXIT_REFUSED;
+	return exit_status(r);
 }

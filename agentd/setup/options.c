@@ -23,8 +23,11 @@ static const struct option_info {
 			  "of a new cluster: letters, digits, '.', '-' and '_'" },
 	[OPTION_ADDRESS] = { "--address", "IP[,IP]", "[0-9a-f.:]+(,[0-9a-f.:]+){0,7}", HOST | JOIN,
 			     "this host's addresses in the ring, one for each network" },
-	[OPTION_RING_TIMEOUT] = { "--ring-timeout", "MS", "[3-9]\\d\\d|[1-3]\\d{3}|4000", HOST,
-				  "corosync's token of a new ring, 300 to 4000; default: 600" },
+	[OPTION_TIMING] = { "--timing", "PROFILE", "steady|fast", HOST,
+			    "steady (default), or fast for a ring with two dedicated links" },
+	[OPTION_RING_TIMEOUT] = { "--ring-timeout", "MS", "[3-9]\\d\\d|[1-9]\\d{3}|10000", HOST,
+				  "corosync's token of a new ring, 300 to 10000; default: the "
+				  "profile's" },
 	[OPTION_BRIDGE_ON] = { "--bridge-on", "NIC", NET_NAME, HOST | JOIN,
 			       "the card, bond or VLAN of the guests' bridge, or none" },
 	[OPTION_POOL] = { "--pool", "PLACE", "none|/[^\\x00-\\x1f]{0,200}|" SETUP_EXPORT, HOST,

@@ -3,6 +3,8 @@
 #include "ring.h"
 #include "setup.h"
 
+#include "policy/timing.h"
+
 #define RING_S  15
 #define AGENT_S 60
 #define OLD_KEY CONF_KEY_PATH ".before-domus"
@@ -171,10 +173,32 @@ static void plan_guard(struct setup *s)
 		steps_try(list, "domus", "guard", "on", soft ? "--softdog" : NULL);
 }
 
+/* A cluster that exists keeps its timings, unless its own setup was interrupted before this step. */
+static void plan_timing(struct setup *s)
+{
+	const char *chosen = s->options[OPTION_TIMING];
+	bool founds =
+		g_str_equal(s->wishes.role, "first") && *s->wishes.timing &&
+		!json_is_true(json_object_get(json_object_get(s->status, "timing"), "chosen"));
+
+	if (!chosen && !founds)
+		return;
+	s->wishes.timing = chosen ?: s->wishes.timing;
+	report_add(s->proposal, "timing",
+		   g_str_equal(s->wishes.timing, "steady")
+			   ? "steady: waits out short network outages [--timing]"
+			   : "fast: needs two dedicated links for the ring [--timing]");
+	vec_push(&s->phases[PHASE_CLUSTER].forth,
+		 (struct step){ .argv = { "domus", "cluster", "timing", s->wishes.timing,
+					  chosen && s->is_member ? NULL : "--keep-token" },
+				.quiet = true });
+}
+
 int plan_member(struct setup *s, struct err *ret_err)
 {
 	if (!s->is_member)
 		plan_entry(s);
+	plan_timing(s);
 	if (!g_str_equal(s->wishes.role, "arbiter") &&
 	    (plan_bridge(s, ret_err) < 0 || plan_pool(s, ret_err) < 0))
 		return ret_err->code;
@@ -184,7 +208,8 @@ int plan_member(struct setup *s, struct err *ret_err)
 
 static int plan_first_ring(struct setup *s, struct err *ret_err)
 {
-	unsigned token_ms = (unsigned)atoi(s->options[OPTION_RING_TIMEOUT] ?: "0") ?: CONF_TOKEN_MS;
+	unsigned token_ms = (unsigned)atoi(s->options[OPTION_RING_TIMEOUT] ?: "0")
+				    ?: timing_of(profile_parse(s->wishes.timing))->token_ms;
 	struct conf_node self = { .name = s->node, .id = 1 };
 
 	if (propose_addresses(s, &self, ret_err) < 0)
@@ -215,7 +240,8 @@ static int check_unchanged(struct setup *s, struct err *ret_err)
 	    (timeout && !g_str_equal(timeout, conf_get(s->conf.text, "totem.token"))))
 		return err_set(ret_err, -EEXIST,
 			       "the ring exists, and setup changes neither its addresses nor its "
-			       "timeout: edit " CONF_PATH ", or begin anew with --leave");
+			       "timeout: use --timing, edit " CONF_PATH
+			       ", or begin anew with --leave");
 	return 0;
 }
 
@@ -228,6 +254,7 @@ int plan_host(struct setup *s, struct err *ret_err)
 	if (!*s->wishes.role || !s->has_ring)
 		s->wishes.role = "first";
 	if (!s->is_member) {
+		s->wishes.timing = s->options[OPTION_TIMING] ?: "steady";
 		s->cluster = s->options[OPTION_NAME]
 				     ?: matches(CONF_NAME, ring_name) ? ring_name
 								      : "domus";

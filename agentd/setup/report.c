@@ -82,6 +82,33 @@ static bool passes(const struct setup *s, const json_t *finding)
 		 g_str_equal(what, "it has no fence device")));
 }
 
+static void report_watchdogs(struct setup *s)
+{
+	json_auto_t *guard = look_ask_agent("guard", "status");
+	const char *names = "";
+	json_t *node;
+	size_t i;
+
+	json_array_foreach(json_object_get(guard, "nodes"), i, node) {
+		const json_t *own = json_object_get(node, "guard");
+
+		if (json_is_true(json_object_get(own, "armed")) &&
+		    g_str_equal(text_at(json_object_get(own, "test"), "state"), "untested"))
+			names = fmt("%s%s%s", names, *names ? ", " : "", text_at(node, "name"));
+	}
+	if (*names)
+		report_left(s, fmt("test the watchdog of %s, one at a time; this resets the host\n"
+				   "    domus guard test NODE",
+				   names));
+}
+
+/* Notes are advice, and this one is best taken before there are guests. */
+static bool is_worth_telling(const json_t *finding)
+{
+	return !g_str_equal(text_at(finding, "severity"), "note") ||
+	       g_str_equal(text_at(finding, "what"), "the ring has one link only");
+}
+
 void report_check(struct setup *s)
 {
 	json_auto_t *check = look_ask_agent("check", NULL), *pools = look_ask_agent("pool", "list");
@@ -99,10 +126,11 @@ void report_check(struct setup *s)
 		report_left(s, "guests need a pool that all hosts reach\n    domus setup --pool "
 			       "SERVER:/EXPORT, /FOLDER or /dev/DISK; without shared storage: man "
 			       "domus-copies");
+	report_watchdogs(s);
 	if (!check)
 		report_left(s, "the agent did not answer: domus check");
 	json_array_foreach(json_object_get(check, "findings"), i, f)
-		if (!g_str_equal(text_at(f, "severity"), "note") && !passes(s, f))
+		if (is_worth_telling(f) && !passes(s, f))
 			report_left(s, fmt("%s: %s\n    %s", text_at(f, "about"),
 					   text_at(f, "what"), text_at(f, "do")));
 }

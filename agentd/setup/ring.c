@@ -61,14 +61,22 @@ int ring_read(struct conf *ret, struct err *ret_err)
 	return conf_parse(system_read(CONF_PATH), ret, ret_err);
 }
 
+const char *ring_owner(const struct conf *c)
+{
+	if (system_has("/etc/pve/corosync.conf"))
+		return "Proxmox";
+	if (!strstr(c->text, CONF_MARK) && system_has("/var/lib/pacemaker/cib/cib.xml"))
+		return "Pacemaker";
+	return NULL;
+}
+
 int ring_check_ours(const struct conf *c, struct err *ret_err)
 {
-	const char *how = NULL;
+	const char *owner = ring_owner(c), *how = NULL;
 
-	if (system_has("/etc/pve/corosync.conf"))
-		how = "is Proxmox's: add and remove hosts with pvecm";
-	else if (!strstr(c->text, CONF_MARK) && system_has("/var/lib/pacemaker/cib/cib.xml"))
-		how = "is Pacemaker's: add and remove hosts with pcs or crm";
+	if (owner)
+		how = fmt("is %s's: add and remove hosts with %s", owner,
+			  g_str_equal(owner, "Proxmox") ? "pvecm" : "pcs or crm");
 	else if (*conf_get(c->text, "quorum.device.model"))
 		how = "has a quorum device: add and remove hosts in corosync.conf by hand";
 	else if (*conf_get(c->text, "totem.keyfile") || *conf_get(c->text, "totem.key"))
@@ -151,7 +159,8 @@ int ring_lock(struct err *ret_err)
 	if (g.members == 1)
 		return 0;
 	cpg_finalize(g.handle);
-	return err_set(ret_err, -EBUSY, "another host joins or leaves now: try again after it");
+	return err_set(ret_err, -EBUSY,
+		       "another host is changing the ring now: try again after it");
 }
 
 static bool all_have_answered(const struct group *g)
@@ -233,7 +242,10 @@ int ring_change(const struct conf *c, const struct conf_change *change, struct e
 		return ret_err->code;
 	if (change->reloader)
 		return 0;
-	return ring_take(change, ret_err) ?: reload(ret_err);
+	if (ring_take(change, ret_err) < 0 || reload(ret_err) < 0)
+		return ret_err->code;
+	/* corosync 3.1.7 derives the links' ping timers from the token that it had before a reload. */
+	return change->token_ms ? reload(ret_err) : 0;
 }
 
 /* A reload while the node is still a member would leave its vote among the expected ones. */
@@ -255,7 +267,8 @@ int ring_take(const struct conf_change *change, struct err *ret_err)
 	const char *text = "";
 	struct conf c;
 
-	if (ring_read(&c, ret_err) < 0 || ring_check_ours(&c, ret_err) < 0 ||
+	if (ring_read(&c, ret_err) < 0 ||
+	    ((change->node.id || ring_owner(&c)) && ring_check_ours(&c, ret_err) < 0) ||
 	    conf_apply(&c, change, &text, ret_err) < 0)
 		return ret_err->code;
 	if (!g_str_equal(text, c.text) &&

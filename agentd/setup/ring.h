@@ -15,6 +15,8 @@ bool ring_has(unsigned id); /* that node is a member now */
 /* A node of @c that is no member now, apart from @except; NULL: all are there. */
 const struct conf_node *ring_missing(const struct conf *c, unsigned except);
 int ring_read(struct conf *ret, struct err *ret_err); /* this host's file */
+/* The product that keeps this file equal on all hosts, as a static text; NULL: none does. */
+const char *ring_owner(const struct conf *c);
 /* -EPERM if setup must leave the list of nodes to another tool; the text names that tool. */
 int ring_check_ours(const struct conf *c, struct err *ret_err);
 

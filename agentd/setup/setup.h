@@ -26,6 +26,7 @@ enum option {
 	OPTION_FORGET,
 	OPTION_NAME,
 	OPTION_ADDRESS,
+	OPTION_TIMING,
 	OPTION_RING_TIMEOUT,
 	OPTION_BRIDGE_ON,
 	OPTION_POOL,
@@ -45,6 +46,7 @@ struct wishes {
 	const char *bridge;         /* its name, or "none" */
 	const char *port;           /* of the bridge, unless that carries the default route */
 	const char *guard;          /* on, soft or off */
+	const char *timing;         /* the profile that a new cluster is to get */
 	const char *export, *mount; /* of the NFS server with the pool, and where it is mounted */
 	const char *role;           /* how this host enters: first, member or arbiter */
 };
@@ -120,6 +122,9 @@ int plan_member(struct setup *s, struct err *ret_err); /* all but the ring */
 int plan_bridge(struct setup *s, struct err *ret_err);
 int plan_pool(struct setup *s, struct err *ret_err);
 void plan_unmount(steps *list); /* of what plan_pool has mounted */
+
+/* token.c. Gives all hosts the token of that timing profile, and reloads the ring. */
+int token_follow(const char *name, bool dry_run, struct err *ret_err);
 
 /*
  * invite.c. Leaves a process behind that lets one host in, and ends the one before it. @ret_token stays

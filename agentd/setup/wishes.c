@@ -14,6 +14,7 @@ struct wishes wishes_in(const json_t *json)
 		.bridge = checked(json, "bridge", NET_NAME),
 		.port = checked(json, "port", NET_NAME),
 		.guard = checked(json, "guard", "on|soft|off"),
+		.timing = checked(json, "timing", "steady|fast"),
 		.export = checked(json, "export", SETUP_EXPORT),
 		.mount = checked(json, "mount", SETUP_PATH),
 		.role = checked(json, "role", "first|member|arbiter"),
@@ -22,9 +23,9 @@ struct wishes wishes_in(const json_t *json)
 
 json_t *wishes_out(const struct wishes *w)
 {
-	return json_pack("{s:s, s:s, s:s, s:s, s:s, s:s}", "bridge", w->bridge, "port", w->port,
-			 "guard", w->guard, "export", w->export, "mount", w->mount, "role",
-			 w->role);
+	return json_pack("{s:s, s:s, s:s, s:s, s:s, s:s, s:s}", "bridge", w->bridge, "port",
+			 w->port, "guard", w->guard, "timing", w->timing, "export", w->export,
+			 "mount", w->mount, "role", w->role);
 }
 
 struct wishes wishes_read(void)

@@ -3,6 +3,7 @@
 #include "apply_priv.h"
 
 #include "policy/alert.h"
+#include "policy/watchdog.h"
 #include "policy/update.h"
 
 static struct alert alert_of(const struct model *m, enum alert_kind kind, const char *subject,
@@ -39,7 +40,9 @@ static bool is_newly_missed(const struct model *m, const struct node *n, int64_t
 	if (n->missed || (n->state != NODE_LOST && !overdue) || id_is_none(&n->incarnation) ||
 	    now_us < n->away_until_us)
 		return false;
-	return !(n->shutdown || n->leaving || n->going || is_rebooted(m, n)) || node_matters(m, n);
+	return !(n->shutdown || n->leaving || n->going || is_rebooted(m, n) ||
+		 watchdog_is_in_test(n)) ||
+	       node_matters(m, n);
 }
 
 void alert_follow_node(struct model *m, struct node *n)

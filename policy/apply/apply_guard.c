@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Commands about the guard. A longer lease counts before the node takes it, and a shorter one only
- * after domus-guardd holds it. So the others never wait too briefly. */
+ * Commands about the guard. A longer lease or watchdog time counts before the node takes it, and a
+ * shorter one only after domus-guardd holds it. So the others never wait too briefly. */
 #include "apply_priv.h"
 
 #include "policy/guard.h"
+#include "policy/watchdog.h"
 
 int apply_guard_set(struct model *m, const struct command *c, struct err *ret_err)
 {
@@ -47,6 +48,26 @@ static void tell_terms(struct model *m, struct node *n, const struct guard_terms
 			    SAY("the guard is on, but the node is not armed: ", t->text));
 }
 
+static uint32_t bite_ms(const struct model *m, const struct node *n, const struct guard_terms *t)
+{
+	return m->level >= 9 ? watchdog_bite_ms(n, t) : 0;
+}
+
+void guard_take_terms(struct model *m, struct node *n, const struct guard_terms *t)
+{
+	uint32_t before_ms = m->level >= 9 ? guard_bite_ms(n) : 0;
+
+	tell_terms(m, n, t);
+	if (!t->lease_ms || (guard_proves(n) && t->lease_ms > n->guard.bound_ms))
+		n->guard.bound_ms = t->lease_ms;
+	n->guard.bite_ms = bite_ms(m, n, t) > before_ms ? bite_ms(m, n, t) : before_ms;
+	if (t->away_s != n->terms.away_s)
+		n->away_until_us = t->away_s ? m->time_us + t->away_s * US_PER_S : 0;
+	n->terms = *t;
+	n->guard.index = m->index;
+	n->guard.kept = false;
+}
+
 int apply_guard_terms(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct node *n = find_holder(m, c, ret_err);
@@ -56,14 +77,9 @@ int apply_guard_terms(struct model *m, const struct command *c, struct err *ret_
 		return -ESTALE;
 	if (t->lease_ms && !t->watchdog_s)
 		return err_set(ret_err, -EINVAL, "a lease needs a watchdog");
-	tell_terms(m, n, t);
-	if (!t->lease_ms || (guard_proves(n) && t->lease_ms > n->guard.bound_ms))
-		n->guard.bound_ms = t->lease_ms;
-	if (t->away_s != n->terms.away_s)
-		n->away_until_us = t->away_s ? m->time_us + t->away_s * US_PER_S : 0;
-	n->terms = *t;
-	n->guard.index = m->index;
-	n->guard.kept = false;
+	if (t->lease_ms && watchdog_has_failed(n, t->text))
+		return err_set(ret_err, -ESTALE, "that watchdog has failed its test");
+	guard_take_terms(m, n, t);
 	return 0;
 }
 
@@ -79,6 +95,7 @@ int apply_guard_kept(struct model *m, const struct command *c, struct err *ret_e
 	proved = guard_proves(n);
 	n->guard.kept = true;
 	n->guard.bound_ms = n->terms.lease_ms;
+	n->guard.bite_ms = bite_ms(m, n, &n->terms);
 	if (!proved && guard_proves(n))
 		node_note(m, n, SAY("is guarded by its watchdog ", n->terms.text));
 	return 0;
@@ -114,6 +131,23 @@ int apply_guard_expired(struct model *m, const struct command *c, struct err *re
 	return 0;
 }
 
+int apply_report_locks(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = apply_find_guest(m, c->name, ret_err);
+
+	if (!g)
+		return -ENOENT;
+	if (!g->owner.node || g->owner.epoch != c->epoch)
+		return err_set(ret_err, -ESTALE, "guest %s: that process is gone", g->name);
+	if (guard_lacks_locks(g) != c->ok)
+		return 0;
+	g->unlocked = c->ok ? 0 : c->epoch;
+	guest_note(m, g,
+		   c->ok ? "holds its image locks again"
+			 : "runs without image locks, since a frozen process may hold them");
+	return 0;
+}
+
 void guard_wait_for_others(struct model *m, int64_t closed_us)
 {
 	int64_t most = ha_conf_default.boot_grace_us;
@@ -142,5 +176,9 @@ void guard_forget_all(struct model *m)
 	while ((n = map_next(m->nodes, &it))) {
 		n->guard = (struct node_guard){ 0 };
 		n->terms = (struct guard_terms){ 0 };
+		n->watchdog.running = (struct watchdog_run){ 0 };
+		n->watchdog.gone = false;
+		if (!n->watchdog.failed) /* the host may be another one by now */
+			n->watchdog.last = (struct watchdog_run){ 0 };
 	}
 }

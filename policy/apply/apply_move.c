@@ -2,6 +2,7 @@
  * Live migration, step by step (rules H1 to H3). Each report leads to the next step in the entry
  * that brings it. */
 #include "apply_priv.h"
+#include "policy/timing.h"
 
 #include "policy/carry.h"
 #include "policy/misses.h"
@@ -236,10 +237,10 @@ int move_goes_on(struct model *m, const struct operation *op, struct err *ret_er
 	return 0;
 }
 
-/* The guest stands still from now on, so there is little time left for the other word. */
+/* The guest stands still from now on, so there is little time left for the other word; but a ring may have to form. */
 static void hurry(struct model *m, struct guest *g)
 {
-	int64_t soon = m->time_us + ha_conf_default.hand_over_deadline_us;
+	int64_t soon = m->time_us + ha_conf_default.hand_over_deadline_us + timing_ring_us(m);
 
 	if (g->move.deadline_us > soon)
 		g->move.deadline_us = soon;

@@ -6,6 +6,7 @@
 #include "guest_states.h"
 #include "policy/device.h"
 #include "policy/guard.h"
+#include "policy/timing.h"
 
 #define RETRY_MAX_US (30 * US_PER_S)
 
@@ -156,6 +157,8 @@ static void forget_fencing(struct model *m, struct node *n)
 void fence_life_over(struct model *m, struct node *n, enum proof_kind kind, const char *by,
 		     const char *why)
 {
+	if (kind == PROOF_FENCED)
+		watchdog_node_fenced(m, n);
 	n->proof = (struct proof){ .kind = kind,
 				   .incarnation = n->incarnation,
 				   .term = n->last_term,
@@ -206,7 +209,9 @@ int64_t ha_half_wait_us(const struct model *m, const struct ha_conf *conf, uint3
 	bool first = favour ? favour > 0 : mine != others ? mine > others : me < other;
 
 	int64_t away = model_node(m, other) ? model_node(m, other)->away_until_us - m->time_us : 0;
-	int64_t wait = on_ring || is_put_aside(m, other) ? conf->agent_grace_us : first ? 0 : conf->half_wait_us;
+	int64_t turn = first ? 0 : conf->half_wait_us + m->timing.token_ms * US_PER_MS;
+	int64_t patience = timing_of(m->timing.profile)->fence_delay_s * US_PER_S;
+	int64_t wait = on_ring || is_put_aside(m, other) ? conf->agent_grace_us : patience + turn;
 
 	wait += delay_us(m, other);
 	if (!first && model_node(m, me))

@@ -51,7 +51,14 @@ void history_add(struct model *m, const struct node *n, enum proof_kind proof, c
 
 /* No term was open for @closed_us: a guarded node that is missing now gets as long to come (apply_guard.c). */
 void guard_wait_for_others(struct model *m, int64_t closed_us);
+/* Makes @t the node's terms, in the order of rule G8. */
+void guard_take_terms(struct model *m, struct node *n, const struct guard_terms *t);
 /* For an imported model: the nodes of the old cluster may still give each other leases. */
 void guard_forget_all(struct model *m);
+
+/* What becomes of a running test of its watchdog (apply_watchdog.c). Call them before the record changes. */
+void watchdog_node_gone(struct model *m, struct node *n);
+void watchdog_node_fenced(struct model *m, struct node *n);
+void watchdog_node_rebooted(struct model *m, struct node *n);
 
 #endif

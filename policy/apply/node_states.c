@@ -6,6 +6,7 @@
 #include "guest_states.h"
 #include "policy/lookup.h"
 #include "policy/guard.h"
+#include "policy/watchdog.h"
 #include "policy/offer.h"
 
 static const char *const node_event_names[NODE_EVENT_MAX] = {
@@ -90,14 +91,14 @@ bool node_matters(const struct model *m, const struct node *n)
 
 bool node_takes_orders(const struct node *n)
 {
-	return node_online(n) && !n->leaving && !n->going && !n->arbiter;
+	return node_online(n) && !n->leaving && !n->going && !n->arbiter && !watchdog_is_in_test(n);
 }
 
 enum node_event node_event_here(const struct node *n)
 {
 	if (n->arbiter)
 		return NODE_EV_HERE_ARBITER;
-	return n->drain || n->ruled || n->shutdown ? NODE_EV_HERE_DRAINED : NODE_EV_HERE;
+	return n->drain || n->ruled || n->shutdown || watchdog_is_in_test(n) ? NODE_EV_HERE_DRAINED : NODE_EV_HERE;
 }
 
 struct owner node_life(const struct node *n)
@@ -110,6 +111,8 @@ static void begin_life(struct model *m, struct node *n, const struct id *incarna
 {
 	bool another = !id_is_none(&n->incarnation) && !id_equal(&n->incarnation, incarnation);
 
+	if (another)
+		watchdog_node_rebooted(m, n);
 	if (another && !fence_proven(n))
 		fence_life_over(m, n, PROOF_RESTARTED, n->name,
 				"came back in a new life: the one before is over");
@@ -189,6 +192,7 @@ void node_follow(struct model *m, struct node *n)
 	} else {
 		node_happens(m, n, NODE_EV_GONE, "it left the ring");
 		fence_lose_guests(m, n);
+		watchdog_node_gone(m, n);
 	}
 }
 

@@ -4,10 +4,19 @@
 #include "ha_priv.h"
 #include "policy/apply/volume_again.h"
 #include "policy/device.h"
+#include "policy/timing.h"
+
+/* A node that is back within the profile's delay keeps its power and its guests. */
+static bool delay_is_over(struct ha_round *r, const struct node *n)
+{
+	int64_t delay_us = timing_of(r->m->timing.profile)->fence_delay_s * US_PER_S;
+
+	return !delay_us || ha_wait_until(r, n->since_us + delay_us);
+}
 
 static bool gone_for_long(struct ha_round *r, const struct node *n)
 {
-	return (n->state == NODE_LOST && ha_wait_until(r, n->away_until_us)) ||
+	return (n->state == NODE_LOST && ha_wait_until(r, n->away_until_us) && delay_is_over(r, n)) ||
 	       (n->state == NODE_AWAY && ha_wait_until(r, n->since_us + r->conf->agent_grace_us) &&
 		ha_wait_until(r, n->away_until_us));
 }

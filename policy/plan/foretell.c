@@ -19,12 +19,13 @@ static bool is_lost(const struct whatif *what, uint32_t node)
 	return false;
 }
 
-/* A guarded node tells token + 2 x consensus, which is 3.4 token times as a rule. A ring forms in 2.2. */
+/* A guarded node, or a slow ring's leader, tells token + 2 x consensus, which is 3.4 token times as a rule. A ring forms in 2.2. */
 static int64_t ring_us(const struct play *p, const struct whatif *what)
 {
 	const struct node *n = what->n_lost ? model_node(p->m, what->lost[0]) : NULL;
+	uint32_t ring_ms = n && n->terms.ring_ms ? n->terms.ring_ms : p->m->timing.ring_ms;
 
-	return n && n->terms.ring_ms ? n->terms.ring_ms * US_PER_MS * 22 / 34 : p->times->ring_us;
+	return ring_ms ? ring_ms * US_PER_MS * 22 / 34 : p->times->ring_us;
 }
 
 /* They are down from the beginning; the rest of the cluster hears of it with the new ring. */

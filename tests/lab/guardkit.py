@@ -2,6 +2,7 @@
 """A cluster whose nodes have domus-guardd and a watchdog.
 
     cluster = guarded(Lab("x"), 5, token=600, coefficient=100, devices=False)   up, formed and armed; a clusterkit.Cluster
+    guarded(..., token=3000, profile="steady")      with that timing profile; the default is fast
     guarded(..., arm=False)             the same with the guard off; cluster.arm() switches it on
     cluster.wait_armed()                waits until expiry is a proof for each node
     cluster.boot_dead()                 boots the nodes whose power was cut; cluster.repair() mends everything
@@ -27,7 +28,7 @@ from clusterkit import SETTLE_S, Cluster
 from labkit import Lab, Node, wait_for
 
 RUNS, STOPS, STILL = range(3)
-STATE = struct.Struct("QqqQQII200s")        # struct guard_state
+STATE = struct.Struct("QqqQQII200sQqqIIII")      # struct guard_state
 
 
 class State(NamedTuple):
@@ -39,13 +40,20 @@ class State(NamedTuple):
     freezes: int
     phase: int
     watchdog_s: int
-    text: str
+    text: bytes | str
+    test: int
+    unfed_boot_us: int
+    unfed_raw_us: int
+    granted_s: int
+    planned_s: int
+    adjustable: int
+    unused: int
 
     @classmethod
     def of(cls, data: bytes) -> State:
         """From its bytes."""
-        *numbers, text = STATE.unpack(data)
-        return cls(*numbers, text.partition(b"\0")[0].decode())
+        raw = cls(*STATE.unpack(data))
+        return raw._replace(text=raw.text.partition(b"\0")[0].decode())
 
     @property
     def ends(self) -> float:
@@ -93,11 +101,13 @@ class GuardedCluster(Cluster):
 
 
 def guarded(lab: Lab, nodes: int = 3, token: int = 600, coefficient: int = 100, devices: bool = False, arm: bool = True,
-            **wishes: object) -> GuardedCluster:
+            profile: str = "fast", **wishes: object) -> GuardedCluster:
     """Brings the lab up as one cluster. The caller takes the lab down, also after a failure."""
     lab.up(nodes, guard=True, token=token, token_coefficient=coefficient, **wishes)
     cluster = GuardedCluster(lab, devices)
     cluster.form()
+    if profile != "fast":
+        cluster.ask("cluster", "timing", profile, "--keep-token")
     if arm:
         cluster.arm()
     return cluster

@@ -5,14 +5,19 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <linux/watchdog.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/mount.h>
+#include <sys/pidfd.h>
 #include <sys/syscall.h>
 #include <unistd.h>
+
+#define SLEEP_SWITCH "/sys/power/state"
 
 static int timeout_s = 30;
 
@@ -32,9 +37,38 @@ int open(const char *path, int flags, ...)
 	va_start(ap, flags);
 	mode = flags & O_CREAT ? va_arg(ap, mode_t) : 0;
 	va_end(ap);
-	if (!strcmp(path, "/proc/cpuinfo") || strstr(path, "/sys/class/watchdog/") == path)
+	if (!strcmp(path, "/proc/cpuinfo") || !strcmp(path, SLEEP_SWITCH) ||
+	    strstr(path, "/sys/class/watchdog/") == path)
 		path = on_board(basename(path));
 	return openat(AT_FDCWD, path, flags, mode);
+}
+
+/* domus-guardd mounts only the sleep switch. The board's is mounted instead, where nobody else sees it. */
+int mount(const char *source, const char *target, const char *type, unsigned long flags,
+	  const void *data)
+{
+	if (source && (unshare(CLONE_NEWNS) < 0 ||
+		       syscall(SYS_mount, NULL, "/", NULL, MS_REC | MS_SLAVE, NULL) < 0))
+		return -1;
+	target = on_board(basename(target));
+	return (int)syscall(SYS_mount, source ? target : NULL, target, type, flags, data);
+}
+
+/* The file "yama" denies it, as kernel.yama.ptrace_scope=3 does. */
+int pidfd_getfd(int pidfd, int fd, unsigned int flags)
+{
+	if (access(on_board("yama"), F_OK) < 0)
+		return (int)syscall(SYS_pidfd_getfd, pidfd, fd, flags);
+	errno = EPERM;
+	return -1;
+}
+
+/* While the file "slow-disk" is there, no program can be loaded. */
+int execv(const char *path, char *const argv[])
+{
+	while (access(on_board("slow-disk"), F_OK) == 0)
+		usleep(10000);
+	return execve(path, argv, environ);
 }
 
 static int limit(const char *name)

@@ -12,7 +12,8 @@ from pathlib import Path
 from labproc import LabError, wait_for
 
 DEVICE = "watchdog0"
-FILES = {"cpuinfo": "flags : fpu sse2", "identity": "lab_wdt", "nowayout": "0", "min_timeout": "1", "max_timeout": "600"}
+FILES = {"cpuinfo": "flags : fpu sse2", "identity": "lab_wdt", "nowayout": "0", "min_timeout": "1", "max_timeout": "600",
+         "state": "freeze mem disk"}
 
 
 def make_board(board: Path) -> None:

@@ -2,7 +2,7 @@
 """Plays the watchdog and systemd for one life of a guarded node, from outside of it: labwatch.py LAB NODE PID.
 
 In the node's folder:  bites  gets a line for each reset;  toothless  keeps the watchdog from biting;
-agent.stopped and guardd.stopped  keep that daemon from being started again.
+sluggish  makes it take twice its timeout;  agent.stopped and guardd.stopped  keep that daemon from being started again.
 """
 
 from __future__ import annotations
@@ -41,7 +41,7 @@ def watch(node: Node, life: int) -> None:
     while life not in (ready := select.select([device, life], [], [], timeout)[0]):
         if ready:
             last = os.read(device, 65536).split()[-1]
-            timeout = None if last.endswith(b"V") else int(last.lstrip(b"V"))
+            timeout = None if last.endswith(b"V") else int(last.lstrip(b"V")) * (2 if (node.folder / "sluggish").exists() else 1)
         elif not (node.folder / "toothless").exists():
             with open(node.folder / "bites", "a") as bites:
                 print(time.time(), file=bites)

@@ -73,10 +73,10 @@ class Host:
         self.state = State.of(self.link.recv(1024))
         return self.state
 
-    def send(self, lease_s: float, thaw: int = 0, arm: bool = True, softdog: bool = False) -> int:
+    def send(self, lease_s: float, thaw: int = 0, arm: bool = True, softdog: bool = False, test: int = 0, watchdog_s: int = 0) -> int:
         now = [time.clock_gettime_ns(clock) // 1000 for clock in (time.CLOCK_BOOTTIME, time.CLOCK_MONOTONIC_RAW)]
         record = self.state.record + 1
-        self.link.send(struct.pack("QqqQQI??", record, *now, int(lease_s * 1e6), thaw, 0, arm, softdog))
+        self.link.send(struct.pack("QqqQQI??QI", record, *now, int(lease_s * 1e6), thaw, 0, arm, softdog, test, watchdog_s))
         return record
 
     def order(self, lease_s: float = LONG_S, **more: int) -> State:
@@ -148,6 +148,75 @@ def test_a_watchdog_that_keeps_another_timeout_is_stopped_again(host):
 def test_a_plain_folder_is_no_cgroup(host):
     host.start(host.run / "plain")
     assert "cgroup2" in host.order().text and not host.feeds()
+
+
+def test_a_host_that_could_not_flush_its_guests_files_is_not_armed(host):
+    (host.board / "yama").touch()
+    host.start()
+    assert "ptrace_scope" in host.order().text and not host.state.watchdog_s and not host.feeds()
+
+
+def test_an_armed_host_cannot_be_suspended(host):
+    host.start()
+    switch = Path(f"/proc/{host.guardd.pid}/root{host.board}/state")
+    host.order(arm=False)
+    switch.write_text("mem")
+    assert host.order().watchdog_s
+    with pytest.raises(OSError, match="Read-only"):
+        switch.write_text("mem")
+
+
+def test_the_timeout_follows_the_grant_only_while_the_watchdog_may_be_fed(armed):
+    assert armed.order(watchdog_s=10).watchdog_s == 10 and armed.feeds()[-1] == "10"
+    process, _ = armed.qemu()
+    process.send_signal(signal.SIGSTOP)
+    wait_for(lambda: is_stopped(process.pid), 5, "QEMU runs")
+    armed.order(0.01, watchdog_s=10)
+    armed.reach(STOPS)
+    armed.feeds()
+    assert armed.order(watchdog_s=4).watchdog_s == 10 and not armed.feeds()
+
+
+def test_a_timeout_that_the_device_cannot_keep_disarms_and_is_fed_with_the_old_one(armed):
+    (armed.board / "max_timeout").write_text("8")
+    assert "does not keep" in armed.order(watchdog_s=10).text and not armed.state.watchdog_s
+    assert set(armed.feeds()) == {"4"}
+    assert armed.order(watchdog_s=4).watchdog_s == 4
+
+
+def test_a_test_ends_the_feeding_also_for_the_next_guardd(armed):
+    assert armed.order(test=7, watchdog_s=4).unfed_boot_us
+    armed.feeds()
+    armed.guardd.kill()
+    armed.guardd.wait()
+    armed.start()
+    armed.guardd.send_signal(signal.SIGHUP)
+    armed.order(0, test=7, watchdog_s=4)
+    keeps(lambda: not armed.feeds(), "the watchdog was fed", ROUNDS_S)
+    armed.send(LONG_S, watchdog_s=4)
+    wait_for(armed.feeds, 5, "no feed after the test")
+
+
+def test_a_reload_waits_for_a_longer_timeout(armed):
+    armed.order(watchdog_s=10)
+    armed.guardd.send_signal(signal.SIGHUP)
+    assert armed.hear().planned_s == 60
+    assert armed.order(watchdog_s=10).planned_s == 60 and "60" not in armed.feeds()
+    armed.send(LONG_S, watchdog_s=60)
+    assert not armed.link.recv(1) and "60" in armed.feeds()
+    armed.connect()
+    assert (armed.state.planned_s, armed.state.watchdog_s) == (0, 60)
+
+
+def test_an_update_is_told_when_it_may_begin(armed):
+    update = armed.run / "guard.update"
+    armed.order(watchdog_s=4)
+    update.touch()
+    assert armed.hear().planned_s == 60 and not update.read_text()
+    armed.order(watchdog_s=60)
+    assert update.read_text()
+    update.unlink()
+    assert not armed.hear().planned_s
 
 
 def test_softdog_is_fed_on_when_it_is_accepted_no_more(host):

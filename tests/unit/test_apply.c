@@ -103,7 +103,8 @@ static void test_empty_commands(void **state)
 		struct command nobody = about((enum command_kind)kind, "nobody");
 
 		bool is_about_nothing = kind == CMD_UPDATE_BEGIN || kind == CMD_UPDATE_CANCEL ||
-					kind == CMD_ALERT_DUE || kind == CMD_CHECKPOINT || kind == CMD_ARM || kind == CMD_UNEVEN || kind == CMD_GUARD_SET;
+					kind == CMD_ALERT_DUE || kind == CMD_CHECKPOINT || kind == CMD_ARM || kind == CMD_UNEVEN || kind == CMD_GUARD_SET ||
+					kind == CMD_TIMING_SET || kind == CMD_REPORT_RING;
 
 		assert_true(arena_apply(a, &empty) < 0 || is_about_nothing);
 		nobody.node = 99;
@@ -195,7 +196,7 @@ static void test_levels_of_commands(void **state)
 	(void)state;
 	for (int kind = 0; kind < COMMAND_KIND_MAX; kind++)
 		assert_int_equal(command_level(&(struct command){ .kind = (enum command_kind)kind }),
-				 kind < CMD_CHECKPOINT || kind == CMD_LEVEL ? 0 : kind < CMD_FENCE_TRIED ? 4 : kind <= CMD_RESOURCE_MIGRATE ? 5 : kind < CMD_GUARD_SET ? 6 : kind < CMD_UPDATE_BEGIN ? 7 : 8);
+				 kind < CMD_CHECKPOINT || kind == CMD_LEVEL ? 0 : kind < CMD_FENCE_TRIED ? 4 : kind <= CMD_RESOURCE_MIGRATE ? 5 : kind < CMD_GUARD_SET ? 6 : kind < CMD_UPDATE_BEGIN ? 7 : kind < CMD_TIMING_SET ? 8 : 9);
 	assert_int_equal(command_level(&(struct command){ .kind = COMMAND_KIND_INVALID }), 0);
 	assert_int_equal(command_level(&(struct command){ .kind = CMD_NODE_DRAIN, .as_of = 1 }), 4);
 }

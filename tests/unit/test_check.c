@@ -18,6 +18,7 @@ struct fixture {
 	struct ledger_voters voters;
 	struct check_pool pool;
 	findings found;
+	struct finding outage;	/* the note that also a healthy cluster gets; it is not among @found */
 };
 
 static int fence_agent(void *ctx, const char *agent, struct err *ret_err)
@@ -78,6 +79,13 @@ static void check(struct fixture *f)
 		assert_true(x->about[0] && x->what[0]);
 		assert_true(strlen(x->why) > 20 && strlen(x->remedy) > 10);
 	}
+	f->outage = (struct finding){ 0 };
+	for (size_t i = f->found.n; i-- > 0;)
+		if (strstr(f->found.v[i].what, "survives a network outage")) {
+			assert_int_equal(f->found.v[i].severity, SEVERITY_NOTE);
+			f->outage = f->found.v[i];
+			vec_remove(&f->found, i);
+		}
 }
 
 /* One finding, of that weight, which says so. */
@@ -120,10 +128,10 @@ static void test_ring(void **state)
 	finds(f, SEVERITY_ERROR, "corosync", "neither on nor off");
 	*c = good;
 	c->links = 1;
-	finds(f, SEVERITY_WARNING, "corosync", "one link");
+	finds(f, SEVERITY_NOTE, "corosync", "one link");
 	c->links = 2;
 	c->link_active = false;
-	finds(f, SEVERITY_WARNING, "corosync", "has 2 links and uses one at a time");
+	finds(f, SEVERITY_NOTE, "corosync", "has 2 links and uses one at a time");
 }
 
 /* The same table by which the agent refuses: an error where it does, a warning where it does not but might. */
@@ -247,23 +255,42 @@ static void test_timings(void **state)
 
 	c->token_ms = 200;
 	c->consensus_ms = 240;
-	finds(f, SEVERITY_WARNING, "corosync", "the token's time is 200 ms");
-	c->token_ms = 2500;
-	c->consensus_ms = 3000;
-	finds(f, SEVERITY_WARNING, "corosync", "2500 ms: a ring forms anew in about 5500 ms");
-	c->token_ms = 5000;
-	c->consensus_ms = 6000;
-	finds(f, SEVERITY_ERROR, "corosync", "about 11000 ms");
-	c->token_ms = 700;
-	finds(f, SEVERITY_WARNING, "corosync", "consensus is 6000 ms");
-	c->consensus_ms = 840;
+	finds(f, SEVERITY_WARNING, "corosync", "the token timeout is 200 ms");
 	c->coefficient_ms = 650;
-	finds(f, SEVERITY_NOTE, "corosync", "token_coefficient is 650 ms");
-	c->nodes = 2;
-	check(f);	/* it has no part there */
+	c->token_ms = 5000 + 14 * 650;	/* SUSE's default, with 16 nodes */
+	c->consensus_ms = 6000;
+	check(f);
 	assert_int_equal(f->found.n, 0);
+	c->token_ms = 30000;
+	finds(f, SEVERITY_NOTE, "corosync", "the token timeout is 30000 ms");
+	c->token_ms = 700;
+	finds(f, SEVERITY_NOTE, "corosync", "consensus is 6000 ms");
+	c->consensus_ms = 840;
 	c->rests_on_retransmit = true;
-	finds(f, SEVERITY_WARNING, "corosync", "while a message is missing");
+	finds(f, SEVERITY_NOTE, "corosync", "while a message is missing");
+}
+
+static void test_outages(void **state)
+{
+	struct fixture *f = *state;
+	struct corosync_settings *c = &f->facts.corosync;
+
+	check(f);
+	assert_non_null(strstr(f->outage.what, "fast, the cluster survives a network outage of 0.8 s without fencing"));
+	assert_string_equal(f->outage.remedy, "domus cluster timing steady");
+	f->model->timing.profile = PROFILE_STEADY;
+	check(f);
+	assert_non_null(strstr(f->outage.why, "token timeout is shorter"));
+	c->token_ms = 3100;
+	c->consensus_ms = 3720;
+	f->pool.on_ring_network = true;
+	check(f);
+	assert_non_null(strstr(f->outage.what, "8.7 s"));
+	assert_int_equal(f->found.n, 0);
+	c->links = 1;
+	check(f);
+	assert_int_equal(f->found.n, 2);
+	assert_string_equal(f->found.v[1].what, "the ring and pool default share their only network");
 }
 
 /* What cannot be read is one error, not many. */
@@ -285,6 +312,9 @@ static void test_voters(void **state)
 
 	f->voters.n = 2;
 	f->facts.corosync.nodes = 2;
+	map_remove_u64(f->model->nodes, 3);
+	finds(f, SEVERITY_NOTE, "cluster", "two voters");
+	f->model->disarmed.index = 1;	/* so that neither would fence the other */
 	finds(f, SEVERITY_WARNING, "cluster", "two voters");
 	f->voters.n = f->facts.corosync.nodes = 1;
 	finds(f, SEVERITY_NOTE, "cluster", "one voter");
@@ -406,7 +436,7 @@ int main(void)
 		WITH(test_all_is_well),
 		WITH(test_programs), WITH(test_severities), WITH(test_ring),	  WITH(test_options),
 		WITH(test_macs),
-		WITH(test_timings),	WITH(test_without_corosync), WITH(test_voters), WITH(test_fencing),
+		WITH(test_timings), WITH(test_outages), WITH(test_without_corosync), WITH(test_voters), WITH(test_fencing),
 		WITH(test_versions),	WITH(test_pool_and_host), WITH(test_names), WITH(test_memory), WITH(test_beginning), WITH(test_two_node_left_over),
 	};
 

@@ -4,6 +4,7 @@
 
 #include "arena/arena.h"
 #include "policy/copies.h"
+#include "policy/watchdog.h"
 
 #define APPLY(a, what, ...)   arena_apply(a, &(struct command){ .kind = CMD_##what, __VA_ARGS__ })
 #define ON_DISK(a, what, ...) APPLY(a, what, .pool = "p", .name = "v", __VA_ARGS__)
@@ -191,9 +192,23 @@ static void test_refusals(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
+static void test_no_watchdog_test_costs_the_only_good_copy(void **state)
+{
+	struct arena *a = *state;
+
+	a->m->level = 9;
+	assert_int_equal(watchdog_check_test(a->m, model_node(a->m, 2), &a->err), 0);
+	assert_int_equal(ON_DISK(a, COPY_STALE, .node = 3, .epoch = disk(a)->copies.turn), 0);
+	assert_int_equal(APPLY(a, WATCHDOG_TEST, .node = 2), -EBUSY);
+	assert_non_null(strstr(a->err.text, "only good copy of p/v"));
+	assert_int_equal(APPLY(a, WATCHDOG_TEST, .node = 3), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(test_no_watchdog_test_costs_the_only_good_copy,
+						begin, end),
 		TEST(test_recovery),
 		TEST(test_stale_copy_starts_nothing),
 		TEST(test_one_stays_good),

@@ -346,6 +346,11 @@ static void test_target_away_at_the_hand_over(void **state)
 	arena_is(a, "web1", GUEST_RUNNING, 2);
 	arena_done(b, "web1", OP_SEND, NULL);
 	assert_int_equal(web(b)->move.deadline_us, b->m->time_us + b->conf.hand_over_deadline_us);
+	arena_free(b);
+	b = sending();
+	b->m->timing.ring_ms = 17000;	/* SUSE's token and consensus */
+	arena_done(b, "web1", OP_SEND, NULL);
+	assert_int_equal(web(b)->move.deadline_us, b->m->time_us + b->conf.hand_over_deadline_us + 17 * US_PER_S);
 	arena_free(a);
 	arena_free(b);
 }

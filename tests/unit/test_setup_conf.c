@@ -63,6 +63,19 @@ static void test_slow_network(void **state)
 	}
 }
 
+static void test_only_the_token_changes(void **state)
+{
+	struct conf c = parsed(changed(conf_new("x", &n1, 600), true, &n2, 0));
+	struct conf_change sent = conf_token_change(&c, 3000), taken;
+	json_auto_t *json = conf_change_out(&sent);
+	const char *text;
+
+	(void)state;
+	assert_int_equal(conf_change_in(json, &taken, NULL), 0);
+	assert_int_equal(conf_apply(&c, &taken, &text, NULL), 0);
+	assert_string_equal(text, changed(conf_new("x", &n1, 3000), true, &n2, 0));
+}
+
 static void test_written_by_hand(void **state)
 {
 	const char *nodes = "nodelist{\r\n# B\xfcro: node { }\r\n\tnode "
@@ -129,8 +142,11 @@ static void test_nonsense(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_grows_and_shrinks), cmocka_unit_test(test_slow_network),
-		cmocka_unit_test(test_written_by_hand),   cmocka_unit_test(test_clashes),
+		cmocka_unit_test(test_grows_and_shrinks),
+		cmocka_unit_test(test_slow_network),
+		cmocka_unit_test(test_only_the_token_changes),
+		cmocka_unit_test(test_written_by_hand),
+		cmocka_unit_test(test_clashes),
 		cmocka_unit_test(test_nonsense),
 	};
 

@@ -136,6 +136,10 @@ static void fill_node(struct model *m)
 	STRCPY(n->device.why, "it cuts storage only");
 	STRCPY(n->successor, "n4");
 	STRCPY(n->terms.text, "iTCO_wdt");
+	n->terms.guardd = GUARDD_ADJUSTABLE;
+	STRCPY(n->watchdog.aborted, "it was fenced");
+	STRCPY(n->watchdog.last.watchdog, "iTCO_wdt");
+	STRCPY(n->watchdog.running.watchdog, "wdat_wdt");
 	STRCPY(n->fence.why, "it is lost");
 	EMPTY(n->fence.more);
 	vec_push(&n->fence.more, (struct fence_device){ .agent = "fence_y", .level = 2, .state = n->device });
@@ -207,6 +211,7 @@ static struct model *filled(void)
 	m->time_us = 13;
 	m->level = 5;
 	m->next_event = 8;
+	m->timing = (struct model_timing){ PROFILE_STEADY, 4, 3100, 10540 };
 	m->forced = (struct model_forced){ .index = 5, .time_us = 6, .at = "n1", .off = "n2 n3" };
 	vec_push(&m->members, member);
 	vec_push(&m->ring, 1);

@@ -255,6 +255,19 @@ static void draw_switch(uint64_t *random, const struct shape *s, int64_t *args)
 	args[0] = pick(random, 3) > 0;
 }
 
+/* Mostly to the short times, at which guards expire within a run. */
+static void draw_profile(uint64_t *random, const struct shape *s, int64_t *args)
+{
+	(void)s;
+	args[0] = !pick(random, 3);
+}
+
+static void draw_plans(uint64_t *random, const struct shape *s, int64_t *args)
+{
+	args[0] = some(random, s->nodes);
+	args[1] = !pick(random, 3);
+}
+
 /* Returns the time that is to pass after it: often enough for a guard to expire. */
 static int64_t draw_for_guard(uint64_t *random, const struct shape *shape, int64_t at_us, troubles *out)
 {
@@ -262,6 +275,7 @@ static int64_t draw_for_guard(uint64_t *random, const struct shape *shape, int64
 		{ TROUBLE_GUARD, 1, draw_switch },    { TROUBLE_GUARDD_PAUSE, 1, draw_pause }, { TROUBLE_WRITE_HANGS, 1, draw_pause },
 		{ TROUBLE_AGENT_STOP, 1, draw_node }, { TROUBLE_AGENT_START, 1, draw_node },   { TROUBLE_BOOT, 1, draw_node },
 		{ TROUBLE_SPLIT, 1, draw_split },     { TROUBLE_HEAL, 1, draw_none },	       { TROUBLE_BOOT, 1, draw_node },
+		{ TROUBLE_STEADY, 1, draw_profile },  { TROUBLE_GUARDD_PLANS, 1, draw_plans },
 	};
 	const struct draw_row *row = &kinds[pick(random, ARRAY_SIZE(kinds))];
 	struct trouble t = { .at_us = at_us, .kind = row->kind };
@@ -280,6 +294,8 @@ void trouble_draw(uint64_t *random, const struct shape *shape, troubles *out)
 		draw_rules(*random, out);
 	if (shape->guarded)
 		vec_push(out, (struct trouble){ .kind = TROUBLE_GUARD, .args = { 1 } });
+	if (shape->guarded)
+		vec_push(out, (struct trouble){ .kind = TROUBLE_SLOW_WATCHDOG, .args = { 1 } });
 	if (shape->guarded && pick(random, 3))
 		vec_push(out, (struct trouble){ .kind = TROUBLE_NO_DEVICES });
 	for (int i = 0; i < RUN; i++) {

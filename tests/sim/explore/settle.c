@@ -52,6 +52,7 @@ static void make_good(const struct quiet *q)
 		world_set_fence_device(q->w, n, WORLD_FENCE_APART);
 		world_resume(q->w, n);
 		world_guardd_pause(q->w, n, 0);
+		world_guardd_plans(q->w, n, false);
 		world_write_hangs(q->w, n, 0);
 		world_shut_gate(q->w, n, false);
 	}

@@ -66,6 +66,10 @@ enum trouble_kind {
 	TROUBLE_GUARDD_PAUSE,	/* node, milliseconds */
 	TROUBLE_WRITE_HANGS,	/* likewise */
 	TROUBLE_NO_WATCHDOG,
+	TROUBLE_SLOW_WATCHDOG,	/* it takes twice its timeout */
+	TROUBLE_WATCHDOG_TEST,
+	TROUBLE_STEADY,	/* 1: that timing profile, 0: fast */
+	TROUBLE_GUARDD_PLANS,	/* node; 1: an update of its programs begins, 0: ends */
 	TROUBLE_NO_DEVICES,	/* the fence devices of all nodes are unset */
 	TROUBLE_AGENT_STOP,	/* in order */
 	/* A guest by itself. */

@@ -375,6 +375,26 @@ static void do_no_watchdog(const struct scene *s)
 	world_no_watchdog(s->w, arg(s, 0));
 }
 
+static void do_slow_watchdog(const struct scene *s)
+{
+	world_slow_watchdog(s->w, arg(s, 0));
+}
+
+static void do_watchdog_test(const struct scene *s)
+{
+	order(s, &(struct command){ .kind = CMD_WATCHDOG_TEST, .node = arg(s, 0) });
+}
+
+static void do_steady(const struct scene *s)
+{
+	order(s, &(struct command){ .kind = CMD_TIMING_SET, .timing.profile = arg(s, 0) ? PROFILE_STEADY : PROFILE_FAST });
+}
+
+static void do_guardd_plans(const struct scene *s)
+{
+	world_guardd_plans(s->w, arg(s, 0), arg(s, 1));
+}
+
 static void do_no_devices(const struct scene *s)
 {
 	for (uint32_t n = 1; n <= s->shape->nodes; n++)
@@ -576,6 +596,10 @@ static void (*const deeds[TROUBLE_KIND_MAX])(const struct scene *) = {
 	[TROUBLE_GUARDD_PAUSE] = do_guardd_pause,
 	[TROUBLE_WRITE_HANGS] = do_write_hangs,
 	[TROUBLE_NO_WATCHDOG] = do_no_watchdog,
+	[TROUBLE_SLOW_WATCHDOG] = do_slow_watchdog,
+	[TROUBLE_WATCHDOG_TEST] = do_watchdog_test,
+	[TROUBLE_STEADY] = do_steady,
+	[TROUBLE_GUARDD_PLANS] = do_guardd_plans,
 	[TROUBLE_NO_DEVICES] = do_no_devices,
 	[TROUBLE_AGENT_STOP] = do_agent_stop,
 };

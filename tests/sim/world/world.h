@@ -107,6 +107,8 @@ void world_set_rate(struct world *w, uint32_t node, int ppm);	/* its monotonic c
 void world_guardd_pause(struct world *w, uint32_t node, int64_t us);
 /* A write of the node is under way for so long: QEMU does not answer `stop` before. */
 void world_write_hangs(struct world *w, uint32_t node, int64_t us);
+void world_slow_watchdog(struct world *w, uint32_t node);	/* it takes twice its timeout */
+void world_guardd_plans(struct world *w, uint32_t node, bool plans);	/* an update begins, or ends */
 void world_no_watchdog(struct world *w, uint32_t node);	/* from its next boot on, if it is armed */
 /* As SIGTERM: the agent asks for its leases, and ends. Lets up to three seconds pass. */
 void world_agent_stop(struct world *w, uint32_t node);

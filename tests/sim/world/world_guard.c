@@ -48,6 +48,7 @@ static void take_order(struct world_node *n)
 
 	g->unread = false;
 	g->silent_us = 0;
+	g->state.adjustable = 1;
 	if (g->order.arm && !g->state.watchdog_s) {
 		g->state.watchdog_s = n->no_watchdog ? 0 : GUARD_WATCHDOG_S;
 		STRCPY(g->state.text, n->no_watchdog ? "it has no watchdog" : "simulated");
@@ -57,6 +58,17 @@ static void take_order(struct world_node *n)
 		sim_world_walk(n->w->guests, check_thawed, n);
 		freeze(n, false);
 	}
+}
+
+/* A slow watchdog takes twice its timeout. */
+static void feed(struct world_node *n)
+{
+	struct world_guard *g = &n->guard;
+
+	g->state.watchdog_s = guard_timeout_s(&g->state);
+	env_timer(&n->w->env, &g->bite, g->state.watchdog_s * US_PER_S * (n->slow_watchdog ? 2 : 1),
+		  bite, n);
+	guard_fed(&g->state, node_now(n));
 }
 
 static void work(struct world_node *n)
@@ -72,7 +84,7 @@ static void work(struct world_node *n)
 	if (g->state.phase == GUARD_STOPS && world_now(n->w) >= g->writes_until_us)
 		g->state.phase = GUARD_STILL;
 	if (g->state.watchdog_s && guard_may_feed(&g->state, node_now(n)))
-		env_timer(&n->w->env, &g->bite, GUARD_WATCHDOG_S * US_PER_S, bite, n);
+		feed(n);
 }
 
 static void end_silent_agent(struct world_node *n)
@@ -173,6 +185,16 @@ void world_write_hangs(struct world *w, uint32_t node, int64_t us)
 void world_no_watchdog(struct world *w, uint32_t node)
 {
 	w->nodes[node].no_watchdog = true;
+}
+
+void world_slow_watchdog(struct world *w, uint32_t node)
+{
+	w->nodes[node].slow_watchdog = true;
+}
+
+void world_guardd_plans(struct world *w, uint32_t node, bool plans)
+{
+	w->nodes[node].guard.state.planned_s = plans ? GUARD_PLANNED_S : 0;
 }
 
 static bool may_end(struct world *w, void *ctx)

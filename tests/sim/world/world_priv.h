@@ -105,7 +105,7 @@ struct world_node {
 	struct engine *engine;
 	struct world_clock clock;
 	struct world_guard guard;
-	bool no_watchdog;
+	bool no_watchdog, slow_watchdog;
 	struct env env;			/* with its clock */
 	enum world_fence_device fence_device;
 	enum world_fence_fate fence_fate;	/* of the next so many calls about it */

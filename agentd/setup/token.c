@@ -1,0 +1,44 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The part of `domus cluster timing` that changes corosync.conf on all hosts. */
+#include "ring.h"
+#include "setup.h"
+
+#include "policy/timing.h"
+
+#include <unistd.h>
+
+#define BY_HAND "set the token to %u ms there, and add --keep-token here"
+
+/* Steady leaves a longer token as it is: a person or a slow link has asked for it. */
+static unsigned token_for(const struct conf *c, enum profile profile)
+{
+	unsigned token_ms = timing_of(profile)->token_ms;
+
+	return profile == PROFILE_STEADY ? MAX(token_ms, conf_token_ms(c)) : token_ms;
+}
+
+/* The hosts are told even if this file is right: an earlier run may have ended before the reload. */
+int token_follow(const char *name, bool dry_run, struct err *ret_err)
+{
+	enum profile profile = profile_parse(name);
+	struct conf_change change;
+	const char *owner;
+	struct conf c;
+
+	if (profile == PROFILE_INVALID)
+		return err_set(ret_err, -EINVAL, "the timing profiles are steady and fast");
+	if (geteuid() != 0)
+		return err_set(ret_err, -EACCES, "only root can change corosync's token");
+	if (ring_read(&c, ret_err) < 0)
+		return ret_err->code;
+	change = conf_token_change(&c, token_for(&c, profile));
+	owner = ring_owner(&c);
+	if (change.token_ms == conf_token_ms(&c) && (owner || change.token_ms > CONF_TOKEN_MAX_MS))
+		return 0;
+	if (owner)
+		return err_set(ret_err, -EPERM, "%s manages corosync.conf; " BY_HAND, owner,
+			       change.token_ms);
+	if (ring_check_complete(&c, 0, ret_err) < 0)
+		return ret_err->code;
+	return dry_run ? 0 : ring_lock(ret_err) ?: ring_change(&c, &change, ret_err);
+}
