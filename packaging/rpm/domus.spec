@@ -48,6 +48,12 @@ With these resource agents, Pacemaker decides where the guests run.
 %install
 %make_install PREFIX=%{_prefix} ZSHDIR=%{_datadir}/zsh/site-functions
 
+%pre agent
+# The installed hook runs here, and an older one does not know this word.
+if [ "$1" -gt 1 ]; then
+	%{_datadir}/domus/package-hook updating 2>/dev/null || :
+fi
+
 %post agent
 systemd-sysusers domus-agent.conf
 %{_datadir}/domus/package-hook installed
