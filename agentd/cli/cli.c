@@ -154,6 +154,8 @@ static int call(struct cli *cli, enum method method, json_t *params, bool option
 		reply_clear(ret);
 		return call(cli, method, NULL, false, ret);
 	}
+	/* After a failure the caller has nothing to free. */
+	json_decref(TAKE_PTR(ret->root));
 	where(cli, verb, sizeof(verb));
 	return cli_error(cli, reply_exit_code(ret->code), "%s: %s", verb, ret->error);
 }

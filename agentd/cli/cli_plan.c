@@ -62,7 +62,7 @@ static int take_rules(struct cli *cli, struct model *m)
 	return rc ? rc : model_take_rules(m) == 0 ? 0 : EXIT_USAGE;
 }
 
-static int read_model(struct cli *cli, const char *about, struct model **ret, struct reply *ret_stamp)
+static int load_model(struct cli *cli, const char *about, struct model **ret, struct reply *ret_stamp)
 {
 	_cleanup_(buf_free) struct buf text = { 0 };
 	const char *from = cli->options[OPT_FROM];
@@ -78,6 +78,16 @@ static int read_model(struct cli *cli, const char *about, struct model **ret, st
 	if (from)
 		*ret_stamp = (struct reply){ .index = (*ret)->index, .age_ms = -1 };
 	return cli->options[OPT_RULES] ? take_rules(cli, *ret) : 0;
+}
+
+static int read_model(struct cli *cli, const char *about, struct model **ret, struct reply *ret_stamp)
+{
+	_cleanup_(model_freep) struct model *m = NULL;
+	int rc = load_model(cli, about, &m, ret_stamp);
+
+	if (rc == 0)
+		*ret = TAKE_PTR(m);
+	return rc;
 }
 
 int plan_model(struct cli *cli, struct model **ret, struct reply *ret_stamp)

@@ -74,6 +74,18 @@ static void test_a_terminal_is_asked_first(void **state)
 	}
 }
 
+/* Under the sanitizers: a failure leaves neither the reply nor the model allocated. */
+static void test_failures_free_all(void **state)
+{
+	static const struct canned_answer refused[] = {
+		{ "fence.test", 0, "!refused no device", false }, { 0 }
+	};
+
+	(void)state;
+	canned_expect(refused, "fence test n1", NULL, 4, "no device");
+	canned_expect(told, "capacity --rules -", "nonsense", 2, "nonsense");
+}
+
 static void test_counts(void **state)
 {
 	static const char more[] = "apart web*\nwindow w saturdays 02:00-04:00 tz \"UTC\"";
@@ -99,6 +111,7 @@ int main(void)
 		cmocka_unit_test(test_one_verdict),
 		cmocka_unit_test(test_no_rules_remove_all),
 		cmocka_unit_test(test_a_terminal_is_asked_first),
+		cmocka_unit_test(test_failures_free_all),
 		cmocka_unit_test(test_counts),
 		cmocka_unit_test(test_capacity_without_cases),
 	};
