@@ -63,6 +63,17 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
             item.add_marker(pytest.mark.skip(reason="a lab needs root: it makes network namespaces"))
 
 
+def own_labs() -> Iterator[Lab]:
+    """The labs that this process has brought up. Another process may be taking its own down just now."""
+    for lab in map(Lab, labs_up()):
+        try:
+            mine = lab.config.get("made_by") == os.getpid()
+        except (LabError, ValueError):
+            continue
+        if mine:
+            yield lab
+
+
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
     """Saves the labs of a test that failed, before any fixture repairs them; lets fixtures see how the test went."""
@@ -73,7 +84,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
     if not report.failed:
         return
     item.stash[FAILED] = True
-    for lab in [Lab(name) for name in labs_up() if str(os.getpid()) in name.split("-")]:
+    for lab in own_labs():
         saved = labstate.save(lab, f"{item.nodeid}\n\n{report.longreprtext}\n")
         report.sections.append(("saved lab", labstate.notice(saved)))
 

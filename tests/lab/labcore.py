@@ -363,7 +363,7 @@ class Lab:
         require_root()
         if not 1 <= nodes <= 16:
             raise LabError(f"{nodes} nodes: a lab has 1 to 16")
-        config = {**DEFAULTS, "nodes": nodes, **wishes}
+        config = {**DEFAULTS, "nodes": nodes, **wishes, "made_by": os.getpid()}
         for name in ("lab_node", "fence_lab", *(["domus-agentd"] if config["agents"] else []),
                      *(["domus-guardd", "lab_board.so"] if config["guard"] else [])):
             self.program(name)
