@@ -1,9 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # Builds, tests and installs Domus. One make for all folders: each rules.mk declares its room.
 #
-#	make [SAN=1] [V=1]	all programs (SAN=1: with ASan and UBSan, apart, in BUILD/san)
+#	make [SAN=1] [V=1]	all programs (SAN=1: with ASan and UBSan at -O0, apart, in BUILD/san)
 #	make check		install what is missing (as root), build, lint, unit tests, 500 simulated clusters, main lab tests
 #	make check-all [PARTS="crash-points model ..."]	what check leaves out: see ALL_PARTS below
+#	make check-release [PARTS="vm ..."]	what CI leaves out; it takes hours, and continues where it stopped (tests/release)
 #	make demo [KEEP=1]	three nodes on this machine keep a guest alive
 #	make case-web case-office [FULL=1] [KEEP=1]	a shop, an office: docs/examples in a lab, with clients and crashes
 #	make unit [T="buf map"]	unit tests, or only test_buf and test_map
@@ -49,7 +50,7 @@ WARNINGS += -Wno-error=deprecated-declarations
 ifdef SAN
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
 # As a shared library, gcc's UBSan ignores log_path, and ASan refuses the lab's LD_PRELOAD.
-LDFLAGS += -static-libasan -static-libubsan
+$(B)/bin/%: LDFLAGS += -static-libasan -static-libubsan
 export ASAN_OPTIONS ?= detect_stack_use_after_return=1
 export UBSAN_OPTIONS ?= print_stacktrace=1
 endif
@@ -66,7 +67,7 @@ endif
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
 .SUFFIXES:
-.PHONY: all product check check-all check-unit check-lab lab-rest unit demo lint golden bench install clean deps FORCE
+.PHONY: all product check check-all check-unit check-lab lab-rest unit unit-programs demo lint golden bench install clean deps FORCE
 
 RULES := $(wildcard policy/rules.mk storage/rules.mk hypervisor/rules.mk agentd/rules.mk \
 	agentd/*/rules.mk tests/*/rules.mk packaging/rules.mk resource-agents/rules.mk)
@@ -181,6 +182,7 @@ $(PROGRAMS:%=$(B)/bin/%) $(UNITS:%=$(B)/unit/test_%):
 	$(Q)$(link)
 
 TESTS := $(foreach u,$(or $(T),$(UNITS)),$(B)/unit/test_$u)
+unit-programs: $(TESTS)
 unit: $(TESTS)
 	@$(PYTHON) tests/unit/run.py $(TESTS)
 
@@ -199,8 +201,11 @@ check-lab: all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) LAB=$(LAB) $(PYTHON) -m pytest -q -p no:cacheprovider $(SIDE_BY_SIDE) \
 		--basetemp=$(abspath $(B))/pytest $(if $K,-k "$K") tests/lab
 
-lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a)
+lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a) $(B)/include/unit
 	@$(PYTHON) tests/lint/layout.py
+	@$(PYTHON) -m pytest -q -p no:cacheprovider tests/lint/test_linters.py
+	@$(PYTHON) tests/lint/linters.py -std=gnu11 -D_GNU_SOURCE -I$(B)/include/unit \
+		$(call pkg_cflags,$(call pkgs_of,$(ROOMS)))
 	@$(PYTHON) tests/lint/ledger_owners.py --self-test $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
 	@$(PYTHON) tests/lint/ledger_owners.py --check $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
 	@$(PYTHON) tests/lint/lint.py --self-test
