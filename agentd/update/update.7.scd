@@ -62,6 +62,13 @@ A new agent that does not start is a lost agent: a host that has kept its guests
 
 One or two nodes take no orders while an agent restarts. A single node needs its guests stopped for a new QEMU or a reboot. Two nodes refuse reboots: add an arbiter, or say *--reboot never* and reboot by hand.
 
+# UPGRADE STEPS
+
+What a script or an operator may notice after an update from an earlier release:
+
+*The ledger's level rises*
+	It does so once all agents are updated, and *domus status --json* shows it as _level_. Older agents cannot take part from then on. Compare the level with "at least", not with "equal".
+
 # THE HOST'S PROGRAM
 
 No command travels between hosts. Each host runs _/etc/domus/update_ if that is there, else *domus-update-apt*. The agent's *--secrets-dir* moves that folder. domus-update-apt asks nothing, keeps changed configuration files, and removes no package. The arguments are:

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Fuzzing with clang's libFuzzer (packaging/deps.sh install fuzz). What it finds, and what it learns, goes to BUILD/fuzz; an input that
 # broke something belongs into tests/fuzz/rules or tests/fuzz/storage, which the unit test fuzz goes through.
-#	make fuzz [FUZZ_SECONDS=60]
+#	make fuzz [FUZZ_SECONDS=60] [SEED=n]
 ROOMS += fuzz
 fuzz.dir := tests/fuzz
 fuzz.may := base policy storage
@@ -17,9 +17,9 @@ fuzz:
 	+@$(MAKE) --no-print-directory FUZZING=1 SAN=1 CC=clang BUILD=$(FUZZ) CFLAGS="$(FUZZ_CFLAGS)" \
 		LDFLAGS=-fsanitize=fuzzer $(FUZZ)/san/bin/domus-fuzz-rules
 	@mkdir -p $(FUZZ)/corpus $(FUZZ)/images
-	FUZZ=storage $(FUZZ)/san/bin/domus-fuzz-rules -max_total_time=$(FUZZ_SECONDS) -max_len=6000 -timeout=10 \
+	FUZZ=storage $(FUZZ)/san/bin/domus-fuzz-rules -max_total_time=$(FUZZ_SECONDS) -seed=$(or $(SEED),0) -max_len=6000 -timeout=10 \
 		-artifact_prefix=$(FUZZ)/ -print_final_stats=1 $(FUZZ)/images tests/fuzz/storage
-	$(FUZZ)/san/bin/domus-fuzz-rules -max_total_time=$(FUZZ_SECONDS) -max_len=2000 -timeout=10 -dict=tests/fuzz/rules.dict \
+	$(FUZZ)/san/bin/domus-fuzz-rules -max_total_time=$(FUZZ_SECONDS) -seed=$(or $(SEED),0) -max_len=2000 -timeout=10 -dict=tests/fuzz/rules.dict \
 		-artifact_prefix=$(FUZZ)/ -print_final_stats=1 $(FUZZ)/corpus tests/fuzz/rules tests/golden/policy
 
 ifdef FUZZING

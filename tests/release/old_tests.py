@@ -1,0 +1,99 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Runs a release's own lab tests against the programs of BUILD: old_tests.py [ARGUMENTS OF PYTEST].
+
+RELEASE names the commit; the default is the last release. A test may fail only as differences.ini says.
+"""
+
+from __future__ import annotations
+
+import configparser
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+from typing import Mapping
+from xml.etree import ElementTree
+
+SOURCE = Path(__file__).resolve().parents[2]
+sys.path.insert(0, str(SOURCE / "tests"))
+
+import history  # noqa: E402
+
+DIFFERENCES = SOURCE / "tests/release/differences.ini"
+MANUAL = SOURCE / "agentd/update/update.7.scd"
+# The tests run scripts from these directories, and those belong to the product.
+PRODUCT = ("agentd", "packaging", "resource-agents")
+Differences = Mapping[str, Mapping[str, str]]
+
+
+def read_differences() -> Differences:
+    """The sections of differences.ini by their names, RELEASE FILE::TEST."""
+    parser = configparser.ConfigParser(interpolation=None)
+    parser.read_string(DIFFERENCES.read_text())
+    return {name: parser[name] for name in parser.sections()}
+
+
+def prepare(release: str, build: Path) -> Path:
+    """A tree with the release's tests and its lab's own programs, and with today's product."""
+    tree = build / "old-tests" / release
+    shutil.rmtree(tree, ignore_errors=True)
+    history.unpack(release, tree)
+    shutil.copytree(build / "bin", tree / "build/bin", ignore=shutil.ignore_patterns("lab_*", "fence_lab"))
+    own = ["lab_node", "fence_lab", *(["lab_board.so"] if (tree / "tests/lab/lab_board.c").exists() else [])]
+    subprocess.run(["make", "-s", "BUILD=build", *(f"build/bin/{name}" for name in own)], cwd=tree, check=True)
+    for name in PRODUCT:
+        shutil.rmtree(tree / name, ignore_errors=True)
+        (tree / name).symlink_to(SOURCE / name)
+    for name in ("guest", "released"):
+        (build / name).mkdir(exist_ok=True)
+        (tree / "build" / name).symlink_to(build / name)
+    return tree
+
+
+def read_outcomes(report: str) -> dict[str, str]:
+    """The tests of a JUnit report that were run, each with its error message; "" if it passed."""
+    outcomes: dict[str, str] = {}
+    for case in ElementTree.fromstring(report).iter("testcase"):
+        if case.find("skipped") is None:
+            name = f"{case.get('classname', '').rpartition('.')[2]}.py::{case.get('name')}"
+            errors = [one.get("message") or one.tag for one in case if one.tag in ("failure", "error")]
+            outcomes[name] = outcomes.get(name, "") + "\n".join(errors)
+    return outcomes
+
+
+def judge(release: str, outcomes: Mapping[str, str], differences: Differences) -> list[str]:
+    """A complaint for each test that did not end as expected."""
+    complaints = [] if outcomes else ["no test was run"]
+    for test, error in outcomes.items():
+        accepted = differences.get(f"{release} {test}")
+        if accepted and not error:
+            complaints.append(f"{test} passes; remove it from {DIFFERENCES.name}")
+        elif error and not (accepted and accepted["error"] in error):
+            complaints.append(f"{test} fails: {error.splitlines()[0]}")
+    return complaints
+
+
+def main(arguments: list[str]) -> int:
+    """Returns the exit status."""
+    release = os.environ.get("RELEASE") or history.LAST_RELEASE
+    if not history.has(release):
+        sys.exit(f"the commit {release} is not in this checkout's history")
+    os.environ.pop("MAKEFLAGS", None)
+    tree = prepare(release, Path(os.environ["BUILD"]))
+    report = tree / "report.xml"
+    git_dir = subprocess.check_output([*history.GIT, "rev-parse", "--absolute-git-dir"], text=True).strip()
+    status = subprocess.call([sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", f"--junitxml={report}",
+                              f"--basetemp={tree}/build/pytest", *arguments, "tests/lab"],
+                             cwd=tree, env={**os.environ, "BUILD": str(tree / "build"), "GIT_DIR": git_dir})
+    if status not in (0, 1):        # 1: tests have failed; others: pytest did not finish
+        return status
+    outcomes = read_outcomes(report.read_text())
+    complaints = judge(release, outcomes, read_differences())
+    print(*complaints, f"tests of {release}: {len(outcomes)} run, {sum(map(bool, outcomes.values()))} failed, "
+                       f"{len(complaints)} not as expected", sep="\n")
+    return 1 if complaints else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main(sys.argv[1:]))

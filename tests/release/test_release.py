@@ -1,0 +1,43 @@
+# SPDX-License-Identifier: Apache-2.0
+"""The tools of make check-release give no better verdict than the tests do."""
+
+import old_tests
+import parts
+
+REPORT = """<testsuites><testsuite>
+<testcase classname="tests.lab.test_a" name="test_good"/>
+<testcase classname="tests.lab.test_a" name="test_bad"><failure message="no pool"/></testcase>
+<testcase classname="tests.lab.test_a" name="test_left"><skipped/></testcase>
+</testsuite></testsuites>"""
+
+
+def test_a_run_continues_where_it_stopped(tmp_path, capsys):
+    def run(sources):
+        (tmp_path / "ran").write_text("")
+        return parts.run(commands, list(commands), tmp_path, sources), (tmp_path / "ran").read_text().split()
+
+    commands = {name: ["sh", "-c", f"cd {tmp_path}; echo {name} >>ran; test ! -e {name}.breaks"] for name in "abc"}
+    (tmp_path / "b.breaks").touch()
+    assert run("one") == (1, ["a", "b", "c"])
+    assert [line.split()[:2] for line in capsys.readouterr().out.splitlines()[-3:]] == \
+        [["a", "passed"], ["b", "FAILED"], ["c", "passed"]]
+    (tmp_path / "b.breaks").unlink()
+    assert run("one") == (0, ["b"])
+    assert run("two") == (0, ["a", "b", "c"])
+
+
+def test_only_the_listed_failure_is_accepted():
+    def judge(differences):
+        return old_tests.judge("r", old_tests.read_outcomes(REPORT), differences)
+
+    accepted = {"r test_a.py::test_bad": {"error": "pool"}}
+    assert judge(accepted) == []
+    assert judge({}) == judge({"r test_a.py::test_bad": {"error": "guest"}}) == ["test_a.py::test_bad fails: no pool"]
+    assert "test_good passes" in judge({**accepted, "r test_a.py::test_good": {"error": "pool"}})[0]
+    assert old_tests.judge("r", {}, {}) == ["no test was run"]
+
+
+def test_each_difference_has_a_reason_and_an_upgrade_step():
+    manual = old_tests.MANUAL.read_text().splitlines()
+    for name, difference in old_tests.read_differences().items():
+        assert difference["error"] and difference["reason"] and f"*{difference['step']}*" in manual, name
