@@ -4,9 +4,12 @@
 from __future__ import annotations
 
 import os
+import re
 from pathlib import Path
 
 VARIABLES = ("ASAN_OPTIONS", "UBSAN_OPTIONS")
+# Other lines are no findings: the leak check complains when a test kills a process during it.
+FINDING = re.compile(r"ERROR: \w+Sanitizer|runtime error")
 
 
 def redirect(directory: Path) -> None:
@@ -20,4 +23,5 @@ def redirect(directory: Path) -> None:
 def take(directory: Path) -> str:
     """The reports since the last call; "" if there are none. Their files are kept as seen.PID."""
     found = [path.rename(path.with_stem("seen")) for path in sorted(directory.glob("report.*"))]
-    return "".join(f"{path}:\n{path.read_text(errors='replace')}\n" for path in found)
+    texts = {path: path.read_text(errors="replace") for path in found}
+    return "".join(f"{path}:\n{text}\n" for path, text in texts.items() if FINDING.search(text))

@@ -23,7 +23,8 @@ def test_with_a_hung_qemu(cluster):
 
 
 def test_with_a_report_of_a_sanitizer():
-    Path(os.environ["ASAN_OPTIONS"].rpartition("log_path=")[2] + ".1").write_text("stack-use-after-return")
+    Path(os.environ["ASAN_OPTIONS"].rpartition("log_path=")[2] + ".1").write_text(
+        "==1==ERROR: AddressSanitizer: stack-use-after-return")
 """
 
 
