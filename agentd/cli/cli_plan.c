@@ -425,6 +425,9 @@ static int wish_migrate(struct cli *cli, struct wish *w)
 	int rc = wish_guest(cli, w);
 
 	w->order.kind = CMD_GUEST_MIGRATE;
+	w->order.ok = cli_flag(cli, OPT_FORCE);
+	if (w->order.ok)
+		json_object_set_new(w->params, "force", json_true());
 	w->method = METHOD_GUEST_MIGRATE;
 	return rc ? rc : wish_node(cli, w, cli->n_args > 1 ? cli->args[1] : NULL, "to");
 }
@@ -508,7 +511,7 @@ const struct cli_verb cli_plan_verbs[] = {
 	  run_shutdown, 0 },
 	{ "fail", "NODE[,NODE]...", 1, 1, OPT(FROM) | OPT(RULES) | OPT(CURRENT), "what the loss of these nodes (by commas) would do", run_fail, 0 },
 	{ "start", "GUEST", 1, 1, OPT(ON) | OPT(FORCE) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "where a guest would start", run_start, 0 },
-	{ "migrate", "GUEST [NODE]", 1, 2, OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "where a guest would go, and how long that takes",
+	{ "migrate", "GUEST [NODE]", 1, 2, OPT(FORCE) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "where a guest would go, and how long that takes",
 	  run_migrate, 0 },
 	{ "policy", "FILE", 1, 1, OPT(FORCE) | OPT(FROM) | OPT(APPLY) | OPT(CURRENT), "what other rules would move", run_policy, 0 },
 	{ 0 }
