@@ -51,7 +51,7 @@ static bool is_record_of(const char *dir, const char *file, const char *name,
 		return false;
 	memcpy(text, file, ID_TEXT_SIZE - 1);
 	return id_parse(text, &uuid) == 0 && qemu_record_read(dir, &uuid, ret, NULL) == 0 &&
-	       !strcmp(ret->name, name);
+	       (!name || !strcmp(ret->name, name));
 }
 
 /* A QEMU whose record is gone or damaged may be the guest that is looked for. */
@@ -87,7 +87,7 @@ int by_hand_find(const char *dir, const char *name, struct qemu_record *ret, str
 		closedir(folder);
 	if (rc == -ESRCH)
 		return check_no_stray(dir, ret_err);
-	return rc ? err_set(ret_err, rc, "the process of %s: %s", name, strerror(-rc)) : 0;
+	return rc ? err_set(ret_err, rc, "the process of %s: %s", ret->name, strerror(-rc)) : 0;
 }
 
 /* ---- ending ---- */

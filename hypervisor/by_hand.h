@@ -8,8 +8,9 @@
 #include "qemu_record.h"
 
 /*
- * Looks through the run records in @dir for a living process of the guest @name. 0 and its record;
- * -ESRCH: there certainly is none. Any other error: that cannot be told, and @ret_err says why.
+ * Looks through the run records in @dir for a living process of the guest @name, or with NULL of
+ * any guest. 0 and its record; -ESRCH: there certainly is none. Any other error: that cannot be
+ * told, and @ret_err says why.
  */
 int by_hand_find(const char *dir, const char *name, struct qemu_record *ret, struct err *ret_err);
 

@@ -50,6 +50,9 @@ before its resource is made. To give it back while it runs: *domus guest manage*
 
 All but *config* and *name* can be changed without a restart of the guest.
 
+Each node notes the guest's name in _/run/domus/resources_ whenever it reads *config*, and uses that note when the file is gone. Without the file, the note and the agent,
+any guest on the node could be this resource's. The action then waits for the agent, and fails with 1 at its timeout. *name* avoids that.
+
 # ACTIONS
 
 *start*

@@ -74,11 +74,12 @@ static int run_probe(struct cli *cli)
 	_cleanup_(buf_free) struct buf dir = { 0 };
 	struct qemu_record record;
 	struct err err;
-	int rc = by_hand_find(records_dir(&dir), cli->args[0], &record, &err);
+	const char *name = strcmp(cli->args[0], "-") ? cli->args[0] : NULL; /* "-": any guest */
+	int rc = by_hand_find(records_dir(&dir), name, &record, &err);
 
 	if (rc == -ESRCH)
 		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
-				 "%s has no process on this host", cli->args[0]);
+				 "%s has %sprocess on this host", name ?: "no guest", name ? "no " : "a ");
 	if (rc < 0)
 		return cli_error(cli, 1, "%s", err.text);
 	if (!print_json(cli, json_pack("{s:i}", "pid", record.pid)))

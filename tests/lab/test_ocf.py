@@ -214,9 +214,13 @@ def test_without_the_agent(cluster: Cluster, nodes: list[Node]) -> None:
     cluster.page()
     n1.agent("kill")
     act(n1, "monitor")
+    gone = "/srv/gone.json"
+    act(n1, "monitor", config=gone)
+    act(n1, "stop", GENERIC, "name is not known", resource="other", config=gone, seconds=3)
     act(n1, "migrate_to", GENERIC, "agent", CRM_meta_migrate_target="n2")
-    act(n1, "stop", seconds=3600)       # only the button can end it in the time that the test waits
+    act(n1, "stop", config=gone, seconds=3600)       # only the button can end it in the time that the test waits
     act(n1, "monitor", NOT_RUNNING)
+    act(n1, "monitor", NOT_RUNNING, resource="other", config=gone)
     act(n1, "start", GENERIC, "agent", seconds=4)
     start = begin(n1, "start")
     n1.agent("start")
