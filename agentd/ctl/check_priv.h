@@ -25,6 +25,9 @@ void check_guard(const struct check_facts *f, findings *ret);
 /* check_timing.c */
 void check_timing(const struct check_facts *f, findings *ret);
 
+/* check_pacemaker.c */
+void check_pacemaker(const struct check_facts *f, findings *ret);
+
 /* check_ring.c */
 void check_ring(const struct check_facts *f, findings *ret);
 

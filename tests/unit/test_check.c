@@ -231,6 +231,33 @@ static void test_beginning(void **state)
 	assert_int_equal(check_beginning(c, false, "", &err), 0);
 }
 
+static size_t fence_loops(struct fixture *f)
+{
+	const struct finding *one;
+	findings all = { 0 };
+	size_t n = 0;
+
+	check_all(&f->facts, &all);
+	vec_each(one, &all)
+		n += one->severity == SEVERITY_NOTE && strstr(one->what, "wait_for_all is off");
+	vec_free(&all);
+	return n;
+}
+
+static void test_two_hosts_with_pacemaker(void **state)
+{
+	struct fixture *f = *state;
+	struct corosync_settings *c = &f->facts.corosync;
+
+	c->nodes = 2;
+	c->option[QUORUM_TWO_NODE] = c->in_force[QUORUM_TWO_NODE] = true;
+	assert_int_equal(fence_loops(f), 0);
+	STRCPY(model_node(f->model, 2)->fence_agent, "pacemaker");
+	assert_int_equal(fence_loops(f), 1);
+	c->in_force[QUORUM_WAIT_FOR_ALL] = true;
+	assert_int_equal(fence_loops(f), 0);
+}
+
 /* Two nodes have become three. What is in force says votequorum: the file names neither flag, or only one. */
 static void test_two_node_left_over(void **state)
 {
@@ -438,6 +465,7 @@ int main(void)
 		WITH(test_macs),
 		WITH(test_timings), WITH(test_outages), WITH(test_without_corosync), WITH(test_voters), WITH(test_fencing),
 		WITH(test_versions),	WITH(test_pool_and_host), WITH(test_names), WITH(test_memory), WITH(test_beginning), WITH(test_two_node_left_over),
+		WITH(test_two_hosts_with_pacemaker),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
