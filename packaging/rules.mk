@@ -10,6 +10,7 @@ HELPERS = $(shell sed -n 's/^\*\(domus-[a-z]*\)\*$$/\1/p' packaging/domus-helper
 install: install-system install-examples
 install-system:
 	install -D -m 0644 -t $(DESTDIR)$(UNITDIR) packaging/systemd/*
+	install -D -m 0644 packaging/corosync-restart.conf $(DESTDIR)$(UNITDIR)/corosync.service.d/domus.conf
 	install -D -m 0644 packaging/sysusers.conf $(DESTDIR)$(PREFIX)/lib/sysusers.d/domus-agent.conf
 	install -D -m 0755 -t $(DESTDIR)$(PREFIX)/share/domus packaging/package-hook
 	install -D -m 0644 packaging/completion/domus.bash \

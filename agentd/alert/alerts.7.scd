@@ -19,7 +19,7 @@ Only root sets and removes recipients; there may be 8. _KEY_=@_FILE_ takes the f
 	Hands a mail to _/usr/sbin/sendmail_, which postfix or msmtp-mta provide.
 
 *webhook* *url=*_URL_ [*token=*_TOKEN_] [*proxy=*_URL_]
-	Posts a JSON object with curl: {cluster, id, kind, sender, subject, text, time_us}. The token is sent as a bearer token. Only a status from 200 to 299 is a success.
+	Posts a JSON object with curl: {cluster, id, kind, sender, subject, text, time_us}. The token is sent as a bearer token. Only a status from 200 to 299 is a success. For Discord, add _/slack_ to the end of the URL.
 
 _PROGRAM_
 	An absolute path. The program runs as root, without a shell, with three arguments: kind, subject and text. Its standard input has the same object, with the parameters in _params_. Exit status 0 is a success.

@@ -12,6 +12,7 @@ struct bridge {
 	const char *name;
 	struct nic port;
 	bool stacked;        /* other interfaces lie above or below @port, and go down with it */
+	bool ifupdown2;      /* which ignores bridge_hw; set by ifupdown_plan */
 	const char *witness; /* a neighbour that answers now, and has to answer afterwards; or "" */
 };
 

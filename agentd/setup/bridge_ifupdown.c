@@ -35,8 +35,8 @@ static void begin_stanza(struct rewrite *r, const char *method)
 		return;
 	r->place = (gssize)r->others->len;
 	g_string_append_printf(
-		r->bridge, "\tbridge_ports %s\n\tbridge_hw %s\n\tbridge_stp off\n\tbridge_fd 0\n",
-		b->port.name, b->port.mac);
+		r->bridge, "\tbridge_ports %s\n\t%s %s\n\tbridge_stp off\n\tbridge_fd 0\n",
+		b->port.name, b->ifupdown2 ? "hwaddress" : "bridge_hw", b->port.mac);
 }
 
 static int sort_line(struct rewrite *r, const char *line, struct err *ret_err)
@@ -162,17 +162,19 @@ static void list_steps(const struct bridge *b, const char *path, const char *tex
 int ifupdown_plan(const struct bridge *b, struct phase *ret, struct err *ret_err)
 {
 	const char *path = NULL, *text = NULL;
+	struct bridge here = *b;
 
+	here.ifupdown2 = system_has("/etc/network/ifupdown2");
 	if (!system_has(INTERFACES) || !system_has("/sbin/ifup"))
 		return -ENOENT;
 	if (find_file(b, &path, ret_err) < 0)
 		return ret_err->code;
 	if (!path && *b->port.address)
 		return -ENOENT;
-	if (!system_has("/etc/network/if-pre-up.d/bridge") && !system_has("/etc/network/ifupdown2"))
+	if (!system_has("/etc/network/if-pre-up.d/bridge") && !here.ifupdown2)
 		return err_set(ret_err, -ENOTSUP, "ifupdown lacks the package bridge-utils");
 	path = path ?: INTERFACES;
-	if (ifupdown_rewrite(b, system_read(path), &text, ret_err) < 0)
+	if (ifupdown_rewrite(&here, system_read(path), &text, ret_err) < 0)
 		return ret_err->code;
 	list_steps(b, path, text, ret);
 	return 0;

@@ -38,6 +38,7 @@ def test_the_apt_program(tmp_path: Path) -> None:
     """It finds only stand-ins for apt and dpkg, and has a /run of its own."""
     plan, calls = tmp_path / "plan", tmp_path / "calls"
     for name, text in {"apt-get": f'case $* in *--simulate*) cat {plan} ;; *) echo "$*" >{calls} ;; esac', "dpkg": "",
+                       "systemctl": f'echo "$*" >{calls}',
                        "dpkg-query": "echo installed domus-agent; echo config-files domus-resource-agents"}.items():
         (tmp_path / name).write_text(f"#!/bin/sh\n{text}\n")
         (tmp_path / name).chmod(0o755)
@@ -57,4 +58,6 @@ def test_the_apt_program(tmp_path: Path) -> None:
     assert run("install all empty") == (0, ["reboot"]) and calls.read_text().endswith("confold --with-new-pkgs upgrade\n")
     plan.write_text("Inst domus-agent [1] (2 local [amd64])\n")
     assert run("install domus keep") == (0, []) and calls.read_text().endswith("--only-upgrade install domus-agent\n")
+    plan.write_text("Inst libknet1 [1] (2 Debian [amd64])\n")
+    assert run("install all empty") == (0, []) and calls.read_text() == "try-restart corosync.service\n"
     assert run("install vim") == (2, [])

@@ -40,6 +40,18 @@ static void test_ifupdown(void **state)
 	kit_golden("setup-ifupdown.txt", all);
 }
 
+static void test_ifupdown2(void **state)
+{
+	struct bridge b = over("eth0");
+	const char *text;
+	struct err err;
+
+	(void)state;
+	b.ifupdown2 = true;
+	assert_int_equal(ifupdown_rewrite(&b, "iface eth0 inet dhcp\n", &text, &err), 0);
+	assert_true(matches("(?s).*\thwaddress 02:00:00:00:00:01\n.*", text));
+}
+
 static void test_networkd(void **state)
 {
 	struct bridge b = over("bond0");
@@ -64,6 +76,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_ifupdown),
+		cmocka_unit_test(test_ifupdown2),
 		cmocka_unit_test(test_networkd),
 	};
 
