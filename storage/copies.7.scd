@@ -38,8 +38,20 @@ The guest's node is lost
 A disk fails
 	The guest goes on with the other copy, over the network if need be. The holder tries its disk again every five seconds.
 	Make a group of the same name on a new disk, and the holder makes its stale copies anew. The ledger learns of a failed
-	disk a moment after the writes go on, and only while an agent of a holder has the majority. If both holders crash
-	before that, start them together, so that DRBD compares the copies.
+	disk only while an agent of a holder has the majority. So the holder also creates _/var/lib/domus/drbd-failed-NUMBER_,
+	and does not use that copy alone, even after a reboot. The file is removed when both copies are equal. A copy that
+	does not come up for a minute is stale too.
+
+A holder has rebooted, and does not reach the other one
+	Its copy may be the older one. While the other holder is online, the copy starts no guest until DRBD has connected.
+	Fix the link, or shut the other holder down.
+
+Both holders lose their power
+	Start both before any guest starts. A disk with a volatile cache can lack the last flushed writes of the other holder's
+	guests, and DRBD repairs that only when the copies meet.
+
+A holder is rebooted on purpose
+	The other holder's guests wait for their disks for about six seconds, as after a loss.
 
 The good copy is lost for ever
 	No command makes a stale copy good. Its logical volume begins with the guest's disk as it was, or with a mixture of old and
@@ -59,6 +71,9 @@ _drbdLABEL+VOLUME_. If guests use LVM, put *"r|/dev/drbd.\*|"* into the _global_
 
 DRBD uses one link of corosync: that in which the pool's first node has its lowest address. The holders know each other by a secret, which
 the ledger carries as it does the passwords of fence devices. *The data is not encrypted.*
+
+A resynchronisation takes up to 400 MiB/s of that link for each volume. *domus node set n2 drbd_resync_mib=30* limits each copy that n2 receives to 30 MiB/s, at once. Set
+it on both holders if the ring has only this link.
 
 # LIMITS
 

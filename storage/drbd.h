@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Replicated volumes: DRBD 8.4 on a logical volume of each of two nodes.
  *
- * A volume's port is also its device's minor number. The calls here touch only /proc and /run, so they do not block. */
+ * A volume's port is also its device's minor number. The calls here do not block, unless they say so. */
 #ifndef DOMUS_STORAGE_DRBD_H
 #define DOMUS_STORAGE_DRBD_H
 
@@ -48,5 +48,20 @@ bool drbd_plea_find(uint32_t port, struct drbd_plea *ret);
 void drbd_plea_grant(const struct drbd_plea *plea);
 /* For the handler: blocks until the plea is granted (true), or has lost its sense. */
 bool drbd_plead(uint32_t port);
+
+/*
+ * The mark of a failed disk (rule R5). DRBD's local-io-error handler sets it, and it stays until both copies are equal again.
+ * The kernel gives the handler no options, so the directory is the agent's default one.
+ */
+#define DRBD_FAILURE_DIR  "/var/lib/domus"
+#define DRBD_FAILURE_MARK DRBD_FAILURE_DIR "/drbd-failed-"
+/* For the handler: blocks until the mark is on the disk. 0 or -errno. */
+int drbd_failure_mark(uint32_t port);
+bool drbd_failure_is_marked(uint32_t port);
+/* Not synced: a mark that comes back after a crash only costs a resynchronisation. */
+void drbd_failure_unmark(uint32_t port);
+
+#define DRBD_RESYNC_MIB     400  /* MiB/s of one resynchronisation at most, by default */
+#define DRBD_RESYNC_MIB_MAX 4096 /* DRBD's own limit */
 
 #endif

@@ -32,6 +32,7 @@ TABLE_DECLARE(access_mode, enum access_mode); /* "not-in-use", "private", "share
 struct storage_copy {
 	uint32_t port;
 	bool stale;
+	uint32_t resync_mib; /* MiB/s at which it may be filled; 0: the default */
 	uint64_t size;
 	char label[48]; /* NODE.REST; only the other copy has the same REST, also among deleted volumes and other clusters */
 };
@@ -265,7 +266,11 @@ int storage_watch(struct storage *s, const char *pool, storage_watch_fn *done, v
 /*
  * Tells the mark of a pool's place. A folder without one, or with the mark @instead (NULL: none), gets @ours first; several nodes may do that
  * at the same time, and the first one's stands. -ENOTSUP: of this kind of pool nothing can be told.
+ *
+ * With STORAGE_IF_USED for @instead, a directory without a mark gets one only if it holds a volume or the file POOL_MARK_ACCEPT. Else it
+ * may be a bare mount point, and @done gets -ENOMEDIUM.
  */
+#define STORAGE_IF_USED "?"
 int storage_identify(struct storage *s, const char *pool, const char *ours, const char *instead, storage_marks_fn *done, void *arg,
 		     struct err *ret_err);
 /* Takes the mark @identity away from the folder of a pool that is about to be forgotten. Nobody waits for that. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Keeps this node's copies of replicated volumes up, and tells the ledger what DRBD knows of them
- * (rules R1 to R4 of docs/safety.md). */
+ * (rules R1 to R5 of docs/safety.md). */
+#include "exec/copy_report.h"
 #include "exec_priv.h"
 
 #include "policy/copies.h"
@@ -13,15 +14,29 @@
 
 #define LOOK_US  (250 * US_PER_MS)
 #define AGAIN_US (5 * US_PER_S) /* between two tries to bring a device up */
+#define TRIES    12             /* after so many failures the copy counts as stale */
 
 /* One device. The record stays for the next volume with its port. */
 struct kept {
 	struct exec *x;
 	bool tending, reporting;
 	struct mono tend_next;
+	unsigned failures;          /* of tending, in a row */
+	uint32_t resync_mib;        /* that it was last tended with while connected */
 	struct drbd_plea plea;      /* that the report under way answers; "": none */
 	char trouble[ERR_TEXT_MAX]; /* the last one that was logged */
 };
+
+/* The node's fact drbd_resync_mib; 0: it has none. */
+static uint32_t resync_mib(const struct exec *x)
+{
+	const struct node *n = model_node(x->conf.model, x->node);
+	const struct fact *f = n ? fact_find(&n->facts, "drbd_resync_mib") : NULL;
+
+	if (!f || f->type != FACT_INTEGER || f->number < 1)
+		return 0;
+	return f->number > DRBD_RESYNC_MIB_MAX ? DRBD_RESYNC_MIB_MAX : (uint32_t)f->number;
+}
 
 struct storage_copy keeper_copy(const struct exec *x, const struct volume *v)
 {
@@ -34,6 +49,7 @@ struct storage_copy keeper_copy(const struct exec *x, const struct volume *v)
 		return copy;
 	copy.port = v->copies.port;
 	copy.size = v->size;
+	copy.resync_mib = resync_mib(x);
 	copy.stale = !copies_is_good(p, v, x->node);
 	x->conf.events->cluster(x->conf.ctx, &cluster);
 	snprintf(copy.label, sizeof(copy.label), "%u.%.8s.%" PRIu64, x->node,
@@ -62,6 +78,7 @@ static void tended(void *ctx, const struct err *err)
 	struct kept *k = ctx;
 
 	k->tending = false;
+	k->failures = err->code ? k->failures + 1 : 0;
 	k->tend_next = mono_add(env_now(&k->x->conf.env), AGAIN_US);
 	if (err->code && strcmp(k->trouble, err->text))
 		exec_log(k->x, 4, "a copy does not come up: %s", err->text);
@@ -74,7 +91,8 @@ static bool needs_tending(const struct drbd_state *s, bool stale)
 	       (stale && (s->own == DRBD_FAILED || (!s->connected && (s->primary || s->held))));
 }
 
-static void tend(struct kept *k, const struct pool *p, const struct volume *v)
+static void tend(struct kept *k, const struct pool *p, const struct volume *v,
+		 const struct drbd_state *s)
 {
 	struct storage_work w = { .op = STORAGE_TEND, .in_use = true, .size = v->size };
 
@@ -82,6 +100,8 @@ static void tend(struct kept *k, const struct pool *p, const struct volume *v)
 		return;
 	STRCPY(w.volume, v->name);
 	w.copy = keeper_copy(k->x, v);
+	if (s->connected)
+		k->resync_mib = w.copy.resync_mib;
 	choose_link(k->x, p, &w.link);
 	snprintf(w.link.secret, sizeof(w.link.secret), "%s%" PRIu64, p->holders.secret,
 		 v->copies.made);
@@ -98,9 +118,33 @@ static void reported(void *ctx, const struct err *err, uint64_t index)
 		drbd_plea_grant(&k->plea);
 }
 
-static bool is_bad(enum drbd_disk disk)
+static struct copy_view view_of(struct kept *k, const struct volume *v, uint32_t peer,
+				const struct drbd_state *s)
 {
-	return disk == DRBD_FAILED || disk == DRBD_BEHIND;
+	const struct node *n = model_node(k->x->conf.model, peer);
+	struct copy_view view = {
+		.drbd = *s,
+		.pleads = !s->connected && drbd_plea_find(v->copies.port, &k->plea),
+		.marked = drbd_failure_is_marked(v->copies.port),
+		.stays_down = k->failures >= TRIES,
+		.peer_online = n && node_online(n),
+	};
+
+	if (v->copies.stale)
+		view.record = v->copies.stale == peer ? COPY_PEER_STALE : COPY_OWN_STALE;
+	return view;
+}
+
+/* @s was read before the mark was seen, and the disk may have failed in between. */
+static void unmark_if_equal(uint32_t port, const struct drbd_state *s)
+{
+	_cleanup_(buf_free) struct buf devices = { 0 };
+
+	if (!s->equal || !drbd_failure_is_marked(port))
+		return;
+	drbd_read(&devices);
+	if (drbd_state_in(buf_cstr(&devices), port).equal)
+		drbd_failure_unmark(port);
 }
 
 /* A plea gets a commit of its own even if the copy is stale already: a report that it is good may be on its way. */
@@ -108,18 +152,21 @@ static void report(struct kept *k, const struct volume *v, uint32_t peer,
 		   const struct drbd_state *s)
 {
 	struct command c = { .kind = CMD_COPY_STALE, .node = peer, .epoch = v->copies.turn };
+	const struct copy_view view = view_of(k, v, peer, s);
+	enum copy_report what = copy_report_for(&view);
 	struct exec *x = k->x;
 	struct err err;
 
-	k->plea.name[0] = '\0';
-	if (!s->connected && s->own >= DRBD_WHOLE && drbd_plea_find(v->copies.port, &k->plea))
-		c.epoch = 0;
-	else if (v->copies.stale == peer && s->equal)
-		c.kind = CMD_COPY_GOOD;
-	else if (!v->copies.stale && is_bad(s->own))
-		c.node = x->node;
-	else if (v->copies.stale || s->own != DRBD_CURRENT || !is_bad(s->peer))
+	if (what == COPY_REPORT_NOTHING)
 		return;
+	if (what == COPY_REPORT_PLEA)
+		c.epoch = 0;
+	else
+		k->plea.name[0] = '\0';
+	if (what == COPY_REPORT_PEER_GOOD)
+		c.kind = CMD_COPY_GOOD;
+	if (what == COPY_REPORT_OWN_STALE)
+		c.node = x->node;
 	STRCPY(c.pool, v->pool);
 	STRCPY(c.name, v->name);
 	if (copies_check_report(x->conf.model, &c, NULL) == 0)
@@ -139,10 +186,14 @@ static void keep(struct exec *x, const struct volume *v, const char *devices)
 		k->x = x;
 		map_put_u64(x->kept, v->copies.port, k);
 	}
+	if (s.own != DRBD_UNKNOWN)
+		k->failures = 0;
+	unmark_if_equal(v->copies.port, &s);
 	if (!k->reporting)
 		report(k, v, copies_peer(p, x->node), &s);
-	if (needs_tending(&s, v->copies.stale == x->node))
-		tend(k, p, v);
+	if (needs_tending(&s, v->copies.stale == x->node) ||
+	    (s.connected && k->resync_mib != resync_mib(x)))
+		tend(k, p, v, &s);
 }
 
 static bool is_holder(const struct exec *x)

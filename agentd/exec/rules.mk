@@ -13,3 +13,4 @@ exec.units += levels
 test_levels.may := arena
 exec.units += pulse
 test_pulse.may := arena
+exec.units += copy_report

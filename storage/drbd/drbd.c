@@ -125,7 +125,7 @@ static void run(struct job *j, const char *script, const char *first, const char
 {
 	const struct drbd *d = j->pool;
 	const struct storage_work *w = &j->work;
-	char name[2 * STORAGE_NAME_MAX], port[12], size[24];
+	char name[2 * STORAGE_NAME_MAX], port[12], size[24], rate[12];
 	const char *argv[] = { "/bin/sh",
 			       "-c",
 			       script,
@@ -139,6 +139,7 @@ static void run(struct job *j, const char *script, const char *first, const char
 			       w->copy.stale ? "stale" : "good",
 			       first,
 			       second,
+			       rate,
 			       NULL };
 	const struct child_spec spec = {
 		.argv = argv,
@@ -152,6 +153,7 @@ static void run(struct job *j, const char *script, const char *first, const char
 	snprintf(name, sizeof(name), "drbd%s+%s", w->copy.label, w->volume);
 	snprintf(port, sizeof(port), "%u", w->copy.port);
 	snprintf(size, sizeof(size), "%" PRIu64, w->size);
+	snprintf(rate, sizeof(rate), "%u", w->copy.resync_mib ?: DRBD_RESYNC_MIB);
 	j->next = next;
 	if (d->site->children->ops->spawn(d->site->children->ctx, &spec, script_ended, j, &j->child,
 					  &err) < 0)

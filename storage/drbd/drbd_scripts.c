@@ -8,7 +8,7 @@
 /* A script of an agent that has died may still run, so those of one device take turns. */
 #define HEAD \
 	"set -e\n" \
-	"helper=$1 pool=$2 group=$3 lv=$4 port=$5 size=$6 copy=$7\n" \
+	"helper=$1 pool=$2 group=$3 lv=$4 port=$5 size=$6 copy=$7 rate=${10}\n" \
 	"disk=/dev/$group/$lv resource=domus$port\n" \
 	"fail() { echo \"$*\" >&2; exit 1; }\n" \
 	"lvm_() { lvm \"$@\" --config '" LVM_CONFIG "' 9>&- </dev/null; }\n" \
@@ -32,14 +32,15 @@
 	"	drbdmeta $port v08 \"$1\" internal apply-al </dev/null\n" \
 	"	drbdsetup attach $port \"$1\" \"$1\" internal --size=$((size / 512))s " \
 	"--fencing=$2 \\\n" \
-	"		--on-io-error=detach --c-fill-target=1M --c-min-rate=20M " \
-	"--c-max-rate=400M\n" \
+	"		--on-io-error=call-local-io-error --c-fill-target=1M --c-min-rate=20M " \
+	"--c-max-rate=${rate}M\n" \
 	"}\n"
 
 /* A copy gets its name only with new metadata: its extents may hold that of a deleted one. The
  * metadata lies behind the data, and takes a bit for each 4 KiB. */
 #define DRAFT \
 	"draft() {\n" \
+	"	rm -f " DRBD_FAILURE_MARK "$port\n" \
 	"	if has \"$lv+\"; then lvm_ lvremove -f \"$group/$lv+\"; fi\n" \
 	"	lvm_ lvcreate -y -Wn -Zn -L $(((size + size / 32768) / 1048576 + 2))m -n " \
 	"\"$lv+\" \\\n" \
@@ -76,6 +77,7 @@ const char drbd_script_sweep[] = "[ -z \"$8\" ] || rm -f -- \"$8\"*\n";
 
 const char drbd_script_remove[] =
 	HEAD "lock; down; look\n"
+	     "rm -f " DRBD_FAILURE_MARK "$port\n"
 	     "for one in \"$lv\" \"$lv+\"; do\n"
 	     "	has \"$one\" || continue\n"
 	     "	[ -z \"$8\" ] || activate \"$one\"\n"
@@ -85,7 +87,8 @@ const char drbd_script_remove[] =
 	     "done\n";
 
 /* A stale copy that is open without its peer loses its disk first, so that the held requests fail.
- * Only a stale copy is made anew, or attached again after its disk has failed. */
+ * Only a stale copy is made anew, or attached again after its disk has failed. A change of the
+ * disk's options would wait for held requests. */
 const char drbd_script_tend[] = HEAD ATTACH DRAFT
 	"lock; load\n"
 	"if [ $copy = stale ] && is 'Primary/Unknown|/Unknown .* s.....$'; then\n"
@@ -105,7 +108,10 @@ const char drbd_script_tend[] = HEAD ATTACH DRAFT
 	"	attach \"$disk\" resource-and-stonith\n"
 	"fi\n"
 	"if is ro:Primary; then copy=good; fi\n"
-	"if is cs:StandAlone; then \"$helper\" connect $resource $port \"$8\" \"$9\" $copy; fi\n";
+	"if is cs:StandAlone; then \"$helper\" connect $resource $port \"$8\" \"$9\" $copy; fi\n"
+	"if is 'cs:(Connected|Sync).*ds:(UpToDate|Inconsistent)/'; then\n"
+	"	drbdsetup disk-options $port --c-max-rate=${rate}M\n"
+	"fi\n";
 
 /* A device that has just come up gets some seconds to find its peer, which would be stale otherwise. */
 const char drbd_script_map[] =

@@ -53,6 +53,8 @@ int main(int argc, char **argv)
 		execl("/sbin/drbdadm", "/sbin/drbdadm", argv[1], argv[2], NULL);
 		return 1;
 	}
+	if (!strcmp(argv[1], "local-io-error"))
+		return drbd_failure_mark(port) < 0;
 	if (strcmp(argv[1], "fence-peer"))
 		return 0;
 	return drbd_plead(port) ? PEER_IS_OUTDATED : 1;

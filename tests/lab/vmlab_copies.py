@@ -194,6 +194,37 @@ def test_disk_fails(cluster: list[Machine]) -> None:
     check_equal(cluster)
 
 
+def test_failed_disk_comes_back_alone(cluster: list[Machine]) -> None:
+    """No agent has recorded the failure, and both nodes lose their power. The older copy starts no guest."""
+    owner, other = roles(cluster)
+    tally = Tally(owner)
+    mark = f"/var/lib/domus/drbd-failed-{port(owner, 'web1')}"
+    for machine in cluster:
+        machine.sh("pkill -9 domus-agentd")
+    owner.sh("dmsetup wipe_table /dev/vg0/drbd*+web1 --force")
+    succeeds(owner, f"test -e {mark} && grep -q ds:Diskless /proc/drbd")
+    tally.wait_for_more()
+    for machine in cluster:
+        machine.power_off()
+    last = tally.seen()[-1]
+    boot(owner)
+    go_on(owner, without=other)
+    wait_for(lambda: stale(owner, "web1"), WAIT_S, "a copy is stale", 2)
+    assert stale(owner, "web1") == [owner.name]
+    boot(other)
+    wait_for(lambda: domus(owner, "guest show web1")["state"] == "running", WAIT_S, "web1 runs", 2)
+    check_recovered(last, roles(cluster)[0])
+    succeeds(owner, f"test ! -e {mark}")
+    check_equal(cluster)
+
+
+def test_resynchronisation_rate(cluster: list[Machine]) -> None:
+    """A node's fact reaches a device that is up already."""
+    first = cluster[0]
+    domus(first, f"node set {first.name} drbd_resync_mib=30")
+    succeeds(first, f"drbdsetup show domus{port(first, 'web1')} | grep -q 'c-max-rate.*30720k'")
+
+
 def test_owner_is_lost_during_writes(cluster: list[Machine]) -> None:
     """The guest starts on the other node with all that it has acknowledged."""
     owner, other = roles(cluster)

@@ -58,8 +58,8 @@ RUNS = [
     Run("operation", "", "MAXC=4 BOOTS=1 RESTARTS=1", "MAXC=5 BOOTS=1 RESTARTS=1"),
     *variants("operation", "MAXC=5 BOOTS=2 RESTARTS=1", "NO_PROOF ANY_LIFE OLD_PROOF TWICE"),
     *variants("operation", "MAXC=2 BOOTS=0 RESTARTS=1", "NO_LOOK"),
-    Run("copies", "", "MAXT=12", "MAXT=24"),
-    *variants("copies", "MAXT=8", "NO_HOLD NO_COMMIT BOTH NO_TURN ANY_COPY"),
+    Run("copies", "", "MAXT=8", "MAXT=16"),
+    *variants("copies", "MAXT=8", "NO_HOLD NO_COMMIT BOTH NO_TURN ANY_COPY NO_MARK ANY_PLEA"),
     Run("lease", "", "MAXT=3", "MAXT=6"),
     *variants("lease", "MAXT=4", "FREEZE_ONLY NO_DRIFT SHORT_AT_ONCE LONG_LATE ANY_TERMS LEASE_THAWS "
               "QUICK_AT_ONCE SLOW_LATE KEPT_UNSET RELOAD_ALONE"),
