@@ -83,6 +83,7 @@ static const struct {
 	{ EXIT_ODD, -EINVAL, "it is not a plain file; look at it and remove it by hand" },
 	{ EXIT_NO_POOL, -ENODEV,
 	  "the folder is not there: create it, or mount what belongs there" },
+	{ EXIT_BARE, -ENOMEDIUM, "the directory has no mark and no volumes" },
 	{ EXIT_SHRINKS, -EINVAL, "it is larger than that already, and is never made smaller" },
 	{ EXIT_NO_SNAP, -ENODATA, "it has no such snapshot" },
 	{ EXIT_SMALLER, -EINVAL, "there is less to copy than there should be: a smaller disk by now, or a snapshot of a larger one: go back to that first" },

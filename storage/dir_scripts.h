@@ -5,8 +5,10 @@
 
 #include "storage.h"
 
+#include "base/pool_mark.h"
+
 /* The file in a pool's folder that says whose it is. */
-#define DIR_MARK ".domus-pool"
+#define DIR_MARK POOL_MARK
 
 /* Exit statuses by which the scripts say what they found. */
 #define EXIT_EXISTS   40
@@ -16,6 +18,7 @@
 #define EXIT_SHRINKS  44
 #define EXIT_NO_SNAP  45
 #define EXIT_SMALLER  46
+#define EXIT_BARE     47 /* see STORAGE_IF_USED */
 
 /* What a script is called with, after its name. */
 enum dir_arg {

@@ -55,6 +55,16 @@ not mounted. Each agent reads it every 30 s, and every 5 to 10 s while the folde
 was made, or where its guest has first run with it. Guests are started, migrated and foretold only on nodes that reach their volumes, and a new volume is made in the folder that most nodes
 share. Do not copy the file to another node's own folder. Whether a node reaches an NBD or iSCSI server is not known beforehand.
 
+# BARE MOUNT POINTS
+
+A node does not use a directory without _.domus-pool_ and without volumes if it has found the pool there before, or if several other nodes share the pool. It reports that the pool
+is not there, creates no volume in it, and looks again every 5 to 10 s. Guests start as soon as the share is mounted.
+
+If the directory is empty on purpose, as on a new disk, run *domus pool accept* _POOL_ on that node.
+
+*domus setup* mounts NFS with the option *bg*, so that systemd keeps trying when the server boots after the hosts. It also makes the mount point immutable (*chattr +i*). Do both
+for a share that you have mounted yourself. A _.domus-pool_ that lies hidden under a mount makes the bare mount point look like a pool: unmount the share once and remove that file.
+
 # POOLS OF THE KIND dir
 
 The volume _NAME_ is the plain file _NAME.raw_ or _NAME.qcow2_ in the pool's folder, by its format; a file with the other ending is not the volume, and *pool check* names it as
@@ -230,8 +240,7 @@ the proof that it is off.
 |  Somebody confirms a node off that is not
 :< *No.* Two nodes may write to the same file. Nothing in the pool prevents that.
 |  The folder is not mounted on one node
-:< Yes, if the mount point itself cannot be written to. Take away its write permission (chattr +i), so that no
-   volume is made on the wrong disk.
+:< Yes. A node does not take a bare mount point for the pool; see *BARE MOUNT POINTS*.
 |  The folder's server does not answer
 :< Yes. Guests wait, or get errors and are paused. Orders to the pool end after a time limit.
 |  The server acknowledges writes that it has not stored (NFS export with *async*)

@@ -169,7 +169,7 @@ code 4). What would be done without the order or the loss too is marked "anyway"
 *plan start* _GUEST_ [*--on* _NODE_] [*--force*] [*--apply*] [*--from* _FILE_] [*--rules* _FILE_]
 	Where it would start. *--force*: as with *guest start*.
 
-*plan migrate* _GUEST_ [_NODE_] [*--apply*] [*--from* _FILE_] [*--rules* _FILE_]
+*plan migrate* _GUEST_ [_NODE_] [*--force*] [*--apply*] [*--from* _FILE_] [*--rules* _FILE_]
 	Where it would go, and how long that takes.
 
 *plan policy* _FILE_ [*--force*] [*--apply*] [*--from* _FILE_]
@@ -408,7 +408,7 @@ Memory and disks travel encrypted, with a key for this one migration. *--plain* 
 A node receives at its addresses on the ring. *node set n2 migration_address=10.0.5.2* gives it a network of its own. *--bandwidth* limits this migration, memory and disks each; *domus-rules*(5) has a limit for all. *--streams* uses several connections. It needs *--plain*: if the handshake of one of several encrypted streams breaks, QEMU 7.2 can never migrate that guest again.
 A QEMU before 10 can crash when one of several streams breaks, so it sends by one stream, unless *node set n1 migration_streams=true* accepts that risk.
 
-A node that lacks memory, the processor model, a device or a volume is refused with that reason. A node that you name is also refused if it has an older QEMU, another accelerator, or less than the guest's own *cpu*; *--force* tries it all the same. A missing bridge or address fails the migration before anything is sent.
+A node that lacks memory, the processor model, a device or a volume is refused with that reason. So is a node with an older QEMU, another accelerator, another CPU vendor, or less than the guest's own *cpu* (*domus-guest*(5)); *--force* tries that node all the same. Drains and rules never do. A missing bridge or address fails the migration before anything is sent.
 
 If the guest writes its memory faster than that is sent, the downtime is doubled every three passes, up to 1 s. Then the migration begins anew, with four streams if it is plain; then the guest is slowed down, and then Domus gives up and says why.
 
@@ -587,6 +587,9 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 	A pool of plain files in a folder that all nodes see under the same path. It must be there: the
 	node that is asked looks first. A place that is another pool's already is refused, by whatever name it is reached: see *domus-storage*(7).
 
+*pool accept* _POOL_
+	Makes this node use its empty directory for the pool, as after a change of its disk. Without this a node takes such a directory for a bare mount point; see *domus-storage*(7).
+
 *pool check* _POOL_
 	Compares what the node that is asked finds there with the ledger. Exit status 1 if anything is missing, strange, or of another size.
 	Volumes on another node's own disk are named, and not checked.
@@ -685,7 +688,7 @@ another machine than before, which agents that are still to be updated could not
 *ocf_domus_guest*(7) calls these as root. Orders return when the cluster has agreed on them. _GRACE_ and _WAIT_ are seconds.
 
 *resource read* _FILE_, *resource probe* _GUEST_, *resource end* _GUEST_ _GRACE_ _WAIT_
-	These need no agent. *read* prints a definition's name, processors and memory. *probe* prints the pid of the guest's process on this host;
+	These need no agent. *read* prints a definition's name, processors and memory. *probe* prints the pid of the guest's process on this host, with - of any guest's;
 	exit code 3: there certainly is none, 1: that cannot be told. *end* presses the power button, kills the process after _GRACE_, and fails
 	if it is still there _WAIT_ later. *DOMUS_RUN_DIR* names the agent's run folder, if that is not _/run/domus_.
 

@@ -42,5 +42,7 @@ int volume_run_clone(struct cli *cli);
 int volume_run_cancel(struct cli *cli);
 int volume_run_show(struct cli *cli);
 int image_run_describe(struct cli *cli);
+/* Blocks until the agent has marked the directory, a minute at most. */
+int pool_run_accept(struct cli *cli);
 
 #endif

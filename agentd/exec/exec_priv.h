@@ -225,7 +225,8 @@ void watch_free(struct exec *x);		/* after the storage has forgotten what is und
 /* marks.c */
 void marks_forget_pool(struct exec *x, const char *pool);	/* it was deleted: its folder is anybody's */
 void marks_follow(struct exec *x);		/* the model has changed, or the gate is open again */
-bool marks_forbid(const struct exec *x, const char *pool, struct err *ret_err);	/* its place is another pool's too: nothing is to be done to volumes there */
+bool marks_forbid(const struct exec *x, const char *pool, struct err *ret_err);	/* its place is another pool's too, or a bare mount point: nothing is to be done to volumes there */
+bool marks_are_awaited(struct exec *x, const char *pool);	/* this agent's first look at its directory has not ended */
 
 /* room.c */
 struct growth;

@@ -20,6 +20,8 @@ struct marking {
 	char identity[STORAGE_IDENTITY_MAX]; /* that it has then; "": none */
 	uint64_t reported; /* the revision of the pool whose identity the ledger was told */
 	bool busy;
+	bool answered;   /* a look has ended, in this life of the agent */
+	bool bare;       /* the last one found what may be a bare mount point */
 	bool unreported; /* the ledger has not heard of the last look */
 	bool mounted;    /* a folder: another one can be mounted there at any time */
 	uint32_t site;
@@ -123,19 +125,56 @@ static void take_site(struct marking *m, const struct pool *p, const struct stor
 	tell_site(m, p);
 }
 
+static void say_bare(const struct exec *x, const struct pool *p, struct err *ret)
+{
+	err_set(ret, -ENODEV,
+		"%s on %s is empty and may be a bare mount point; mount the share, or run "
+		"`domus pool accept %s` there",
+		p->path, model_node_name(x->conf.model, x->node), p->name);
+}
+
+static void note_bare(const struct exec *x, const struct pool *p)
+{
+	struct command c = { .kind = CMD_NOTE };
+	struct err why;
+
+	say_bare(x, p, &why);
+	STRCPY(c.name, p->name);
+	STRCPY(c.text, why.text);
+	x->conf.events->report(x->conf.ctx, &c);
+}
+
 static void marked(void *ctx, const struct err *err, const struct storage_mark *marks, size_t n)
 {
 	struct marking *m = ctx;
 	const struct pool *p = model_pool(m->x->conf.model, m->pool);
 
 	m->busy = false;
+	m->answered = true;
 	m->instead[0] = '\0';
-	if (p && (err->code == -ENODEV || (n && marks[0].site)))
+	if (p && err->code == -ENOMEDIUM && !m->bare)
+		note_bare(m->x, p);
+	if (!err->code || err->code == -ENOMEDIUM)
+		m->bare = err->code != 0;
+	if (p && (err->code == -ENODEV || err->code == -ENOMEDIUM || (n && marks[0].site)))
 		take_site(m, p, n ? &marks[0] : NULL);
 	if (!err->code && p && n)
 		judge(m, p, &marks[0]);
 	else if (!err->code && p)
 		m->revision = p->revision; /* its disks say nothing of themselves */
+}
+
+/* A person who removes a foreign mark, as told, wants ours there. Below level 9 only @bare remembers a lost pool. */
+static const char *instead_of(const struct marking *m, const struct pool *p)
+{
+	const struct model *model = m->x->conf.model;
+	const struct node *me = model_node(model, m->x->node);
+
+	if (m->instead[0])
+		return m->instead;
+	if (m->told[0] || !me)
+		return NULL;
+	return m->bare || place_expects_mark(model, p, me) ? STORAGE_IF_USED : NULL;
 }
 
 static void begin(struct marking *m, const struct pool *p)
@@ -148,13 +187,14 @@ static void begin(struct marking *m, const struct pool *p)
 	if (!x->conf.events->cluster(x->conf.ctx, &cluster))
 		return;
 	place_identity(&cluster, p, ours);
-	if (m->tried != p->revision)
+	if (m->tried != p->revision) {
 		m->told[0] = '\0';
+		m->bare = false;
+	}
 	m->tried = p->revision;
 	m->unreported = false;
 	m->next = mono_add(env_now(&x->conf.env), AGAIN_US);
-	r = storage_identify(x->conf.storage, p->name, ours, m->instead[0] ? m->instead : NULL,
-			     marked, m, NULL);
+	r = storage_identify(x->conf.storage, p->name, ours, instead_of(m, p), marked, m, NULL);
 	m->busy = r == 0;
 	if (r != -ENOTSUP)
 		return;
@@ -183,10 +223,27 @@ void marks_forget_pool(struct exec *x, const char *pool)
 		storage_unmark(x->conf.storage, pool, m->identity);
 }
 
+bool marks_are_awaited(struct exec *x, const char *pool)
+{
+	const struct pool *p = model_pool(x->conf.model, pool);
+	const struct marking *m;
+
+	if (!p || strcmp(p->backend, "dir") != 0)
+		return false;
+	marks_follow(x);
+	m = map_get(x->markings, pool);
+	return m && m->busy && !m->answered;
+}
+
 bool marks_forbid(const struct exec *x, const char *pool, struct err *ret_err)
 {
 	const struct marking *m = map_get(x->markings, pool);
+	const struct pool *p = model_pool(x->conf.model, pool);
 
+	if (m && m->bare && p && m->tried == p->revision) {
+		say_bare(x, p, ret_err);
+		return true;
+	}
 	if (!m || !m->told[0])
 		return false;
 	err_set(ret_err, -EBUSY,

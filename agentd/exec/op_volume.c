@@ -202,6 +202,10 @@ static bool begin_work(struct job *j, const struct volume *v, bool in_use)
 	struct err err;
 	int rc;
 
+	if (marks_are_awaited(j->x, v->pool)) {
+		job_wait(j);
+		return true;
+	}
 	if (marks_forbid(j->x, v->pool, &err)) {
 		job_fail(j, err.text);
 		return false;

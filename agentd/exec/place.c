@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "base/net_disk.h"
+#include "policy/sites.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -65,6 +66,20 @@ bool place_is_left(const struct model *m, const struct id *cluster, const struct
 	uint64_t index = index_in(cluster, found);
 
 	return index && index < p->revision && !pool_of(m, cluster, found);
+}
+
+bool place_expects_mark(const struct model *m, const struct pool *p, const struct node *n)
+{
+	const struct pool_sight *own = sites_sight(p, n->id), *s;
+
+	if (own && (own->site || own->lost))
+		return true;
+	if (!own && n->born < p->revision)
+		return false;
+	vec_each(s, &p->sights)
+		if (sites_count(m, p, s->site) > 1)
+			return true;
+	return false;
 }
 
 /* lvm and lvm-reserved have the same places. */

@@ -22,6 +22,12 @@ bool place_is_left(const struct model *m, const struct id *cluster, const struct
 		   const char *found);
 
 /*
+ * Whether an empty directory without a mark may be a bare mount point on node @n, and so must not become pool @p: the node has
+ * found the pool before, or several nodes share it. The first look of a node that was there when the pool was created is exempt.
+ */
+bool place_expects_mark(const struct model *m, const struct pool *p, const struct node *n);
+
+/*
  * Whether a pool may be made at @conf, whose place has @marks: 0, or -EEXIST with a sentence that says what to do. A pool of the same name does not
  * count: whoever asks twice for the same gets it.
  */

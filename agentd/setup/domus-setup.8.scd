@@ -41,7 +41,7 @@ A node is named after its host, so give each host its own name first. A firewall
 *--pool* _PLACE_|*none*
 	Where the pool *default* keeps volumes. Default: a folder domus on a mounted NFS, Ceph, Gluster, GFS2 or OCFS2, else none.
 
-	_SERVER_:/_EXPORT_ is mounted at /srv/domus by NFS, with a line in /etc/fstab. The server has to allow root (no\_root\_squash).
+	_SERVER_:/_EXPORT_ is mounted at /srv/domus by NFS, with a line in /etc/fstab. The host keeps trying if the server boots later, and the bare mount point is made immutable. The server has to allow root (no\_root\_squash).
 
 	/_FOLDER_ is one that all hosts see under that path.
 

@@ -71,7 +71,7 @@ static int plan_mount(struct setup *s, struct err *ret_err)
 {
 	const char *export = s->wishes.export, *mount = s->wishes.mount,
 		   *fstab = system_read(FSTAB);
-	const char *line = fmt("%s %s nfs hard,_netdev," FSTAB_MARK " 0 0\n", export, mount);
+	const char *line = fmt("%s %s nfs hard,bg,_netdev," FSTAB_MARK " 0 0\n", export, mount);
 	const char *listed =
 		capture(fmt("^[ \\t]*([^#\\s]\\S*)[ \\t]+\\Q%s\\E/?\\s", mount), fstab);
 	const char *present = *listed ? listed : mounted_at(mount);
@@ -96,7 +96,10 @@ static int plan_mount(struct setup *s, struct err *ret_err)
 		steps_run(&p->forth, "systemctl", "daemon-reload");
 		steps_run(&p->back, "systemctl", "daemon-reload");
 	}
-	steps_run(&p->forth, "mount", "-o", "retry=0", mount);
+	/* Nothing is to be written to the local disk while the server is away. */
+	steps_try(&p->forth, "chattr", "+i", mount);
+	steps_try(&p->back, "chattr", "-i", mount);
+	steps_run(&p->forth, "mount", "-o", "fg,retry=0", mount);
 	return 0;
 }
 
@@ -109,6 +112,7 @@ void plan_unmount(steps *list)
 	if (!*line)
 		return;
 	steps_try(list, "umount", capture("\\S\\s+(\\S+)", line));
+	steps_try(list, "chattr", "-i", capture("\\S\\s+(\\S+)", line));
 	vec_push(list,
 		 (struct step){ .path = FSTAB,
 				.text = fmt("%.*s%s", (int)(at - fstab), fstab, at + strlen(line)),

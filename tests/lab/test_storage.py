@@ -229,6 +229,25 @@ def test_a_place_has_one_name(cluster: Cluster) -> None:
     (folder / "domus/below").rmdir()
 
 
+def test_a_bare_mount_point_is_not_the_pool(cluster: Cluster) -> None:
+    """The agents start while the share is away. They create nothing in its place, until a person accepts the empty directory."""
+    folder = cluster.lab.folder / "srv/late"
+    folder.mkdir()
+    cluster.ask("pool", "create", "late", "/srv/late")
+    wait_for(lambda: cluster.ask("pool", "show", "late")["sites"] == [["n1", "n2", "n3"]], 20, "not all nodes have looked", 0.05)
+    (folder / ".domus-pool").unlink()
+    for node in cluster.lab.nodes:
+        node.agent("restart")
+    cluster.settle()
+    assert "pool accept late" in refusal(lambda: cluster.ask("volume", "create", "late/v", "1M")).text
+    assert not list(folder.iterdir())
+    cluster.ask("pool", "accept", "late")
+    wait_for(lambda: cluster.ask("pool", "show", "late")["sites"] == [["n1", "n2", "n3"]], 40, "the pool is not back", 0.1)
+    cluster.ask("volume", "delete", "late/v")
+    assert [path.name for path in folder.iterdir()] == [".domus-pool"]
+    cluster.ask("pool", "delete", "late")
+
+
 def test_a_folder_that_had_a_pool(cluster: Cluster) -> None:
     """It can have another one at once; if another cluster has left it, the refusal says what to do."""
     folder = cluster.lab.folder / "srv/once"

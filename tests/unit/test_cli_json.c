@@ -161,6 +161,8 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 	buf_printf(&line, "%s %s", noun->name, verb->name);
 	if (!strcmp(buf_cstr(&line), "resource probe")) /* needs a process: test_ocf.py has one */
 		return;
+	if (!strcmp(buf_cstr(&line), "pool accept")) /* needs an agent: see test_storage.py */
+		return;
 	if (!strcmp(buf_cstr(&line), "guard test")) /* needs a reset: see test_timing.py */
 		return;
 	if (!strcmp(buf_cstr(&line), "guest install")) /* runs tools: see test_install.py */

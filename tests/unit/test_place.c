@@ -154,9 +154,43 @@ static void test_another_id(void **state)
 	assert_string_equal(later, identity);
 }
 
+/* An empty directory becomes the pool only where nothing says that a share belongs there. */
+static void test_expects_mark(void **state)
+{
+	struct arena *a = arena_new(4, true);
+	const struct pool *p = define(a, "nas", "dir", "/srv/nas");
+	static const struct {
+		uint32_t node, site;
+		bool expects[4];
+	} steps[] = {
+		{ 1, 7, { true, false, false, false } },
+		{ 2, 0, { true, false, false, false } }, /* n2 never had it, and n1 is alone */
+		{ 1, 0, { true, false, false, false } },
+		{ 1, 7, { true, false, false, false } },
+		{ 3, 7, { true, true, true, true } },
+	};
+
+	(void)state;
+	a->m->level = 9;
+	model_node(a->m, 4)->born = p->revision + 1; /* it has joined later */
+	for (size_t i = 0; i < ARRAY_SIZE(steps); i++) {
+		struct command c = { .kind = CMD_POOL_SEEN,
+				     .name = "nas",
+				     .node = steps[i].node,
+				     .size = steps[i].site };
+
+		assert_int_equal(arena_apply(a, &c), 0);
+		for (uint32_t node = 1; node <= 4; node++)
+			assert_int_equal(place_expects_mark(a->m, p, model_node(a->m, node)),
+					 steps[i].expects[node - 1]);
+	}
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_expects_mark),
 		cmocka_unit_test_setup_teardown(test_by_path, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_by_mark, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_left, setup, teardown),

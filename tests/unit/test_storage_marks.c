@@ -137,6 +137,26 @@ static void test_first_stays(void **state)
 	assert_int_equal(r.n, 0);
 }
 
+/* What may be a bare mount point stays as it is. A volume in it, or a person's word, makes it the pool. */
+static void test_bare(void **state)
+{
+	static const char *const files[][2] = { { "a", "a/web1.qcow2" }, { "b", "b/.domus-pool.accept" } };
+	struct fixture *f = *state;
+
+	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
+		_cleanup_(mem_freep) char *file = kit_path(f->dir, files[i][1]);
+		struct marks m = opened(f, files[i][0], OURS, STORAGE_IF_USED);
+
+		assert_int_equal(m.r.err.code, -ENOMEDIUM);
+		assert_int_equal(looked_at(f, files[i][0]).n, 0);
+		kit_write(file, "");
+		m = opened(f, files[i][0], OURS, STORAGE_IF_USED);
+		assert_one(&m, OURS, "/.domus-pool");
+		assert_int_equal(access(file, F_OK) == 0, i == 0);
+		storage_pool_forget(f->storage, "p");
+	}
+}
+
 static bool could_go(void *path)
 {
 	return rmdir(path) == 0 || access(path, F_OK) < 0;
@@ -260,6 +280,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_first_stays, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_goes_with_its_pool, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_at_the_same_moment, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_bare, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_around, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_odd_marks, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_mounted_below, setup, teardown),
