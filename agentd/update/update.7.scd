@@ -69,6 +69,15 @@ What a script or an operator may notice after an update from an earlier release:
 *The ledger's level rises*
 	It does so once all agents are updated, and *domus status --json* shows it as _level_. Older agents cannot take part from then on. Compare the level with "at least", not with "equal".
 
+*A pool's directory holds a mark*
+	The first release had no file _.domus-pool_. Let scripts that list or clean the directory skip it, and do not copy it into another pool.
+
+*A pool cannot lie inside another*
+	*domus pool create* refuses a directory inside or around that of another pool, which the first release allowed. Use a directory beside it.
+
+*guest console reaches other nodes*
+	For a guest on another node the first release printed that node's name and exited with 4. The command now runs *ssh*(1). Set *DOMUS_SSH* to the empty string for the old result.
+
 # THE HOST'S PROGRAM
 
 No command travels between hosts. Each host runs _/etc/domus/update_ if that is there, else *domus-update-apt*. The agent's *--secrets-dir* moves that folder. domus-update-apt asks nothing, keeps changed configuration files, and removes no package. The arguments are:

@@ -24,6 +24,8 @@ DIFFERENCES = SOURCE / "tests/release/differences.ini"
 MANUAL = SOURCE / "agentd/update/update.7.scd"
 # The tests run scripts from these directories, and those belong to the product.
 PRODUCT = ("agentd", "packaging", "resource-agents")
+# The caller's ssh may know real hosts by the names of the lab's nodes. The first release's lab did not prevent that.
+NO_SSH = {"DOMUS_SSH": "", "DOMUS_HOST": ""}
 Differences = Mapping[str, Mapping[str, str]]
 
 
@@ -85,7 +87,7 @@ def main(arguments: list[str]) -> int:
     git_dir = subprocess.check_output([*history.GIT, "rev-parse", "--absolute-git-dir"], text=True).strip()
     status = subprocess.call([sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", f"--junitxml={report}",
                               f"--basetemp={tree}/build/pytest", *arguments, "tests/lab"],
-                             cwd=tree, env={**os.environ, "BUILD": str(tree / "build"), "GIT_DIR": git_dir})
+                             cwd=tree, env={**os.environ, "BUILD": str(tree / "build"), "GIT_DIR": git_dir, **NO_SSH})
     if status not in (0, 1):        # 1: tests have failed; others: pytest did not finish
         return status
     outcomes = read_outcomes(report.read_text())
