@@ -94,6 +94,7 @@ struct domain_info {
 	/* Of each drive by its slot: 0, or what its image has nearly filled: the bytes of its device, or 1 where it is none. Until grown */
 	uint64_t fills[SPEC_DRIVES_MAX];
 	bool strayed;			/* the guest may have ejected a device that it should have: see driver_ops.change */
+	bool unlocked;			/* its image files are open without locks: see driver_ops.relock */
 	bool rebooted;			/* of a POWERED_OFF one: it wanted to boot anew. Not known after an agent's restart */
 };
 
@@ -133,7 +134,7 @@ struct domain_args {
 	const char *const *disk_paths;		/* one for each spec_volume, from storage */
 	const char *const *disk_formats;	/* "raw" or "qcow2", likewise; NULL: all are raw */
 	const bool *disk_shared;		/* other guests have it open too, likewise; NULL: none is */
-	bool unlocked;				/* images are opened without their locks: a frozen process holds them */
+	bool unlocked;				/* image files are opened without their locks: a frozen process holds them */
 	bool restores;				/* incoming only: a keeper brings the stream, and nobody listens */
 	const struct hosts *listen_hosts;	/* incoming only: the node's addresses for the stream */
 	struct stream_way way;			/* incoming only */
@@ -223,6 +224,12 @@ struct driver_ops {
 	int (*keep)(void *drv, struct domain *d, const char *order, keeper_done_fn *done, void *ctx, struct keeper **ret, struct err *ret_err);
 	/* Its @done comes soon: with -ECANCELED, unless it has succeeded. */
 	void (*keep_stop)(struct keeper *k);
+
+	/*
+	 * Tries to take the locks of an unlocked domain that is as @spec says, unless the last try began less than @pause_us ago. It is no
+	 * step, and does nothing during one. domain_info shows a success. May be NULL.
+	 */
+	void (*relock)(void *drv, struct domain *d, const struct guest_spec *spec, int64_t pause_us);
 
 	/* Devices of its disks may have grown: what fills is forgotten, and told anew. */
 	void (*grown)(void *drv, struct domain *d);

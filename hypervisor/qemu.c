@@ -49,6 +49,7 @@ void qemu_domain_free(struct domain *d)
 	qemu_send_forget(d);
 	qemu_ping_forget(d);
 	qemu_change_forget(d);
+	qemu_relock_forget(d);
 	stream_in_close(d->listening);
 	env_cancel(&d->q->env, &d->timer);
 	env_cancel(&d->q->env, &d->look);
@@ -398,6 +399,7 @@ static const struct driver_ops qemu_ops = {
 	.resume_source = qemu_resume_source,
 	.reset = qemu_reset,
 	.change = qemu_change,
+	.relock = qemu_relock,
 	.offers = qemu_offers,
 	.resize = qemu_resize,
 	.snapshot = qemu_snapshot,

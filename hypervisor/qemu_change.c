@@ -169,13 +169,14 @@ int qemu_change(void *drv, struct domain *d, const struct guest_spec *from,
 		const struct domain_args *to, driver_done_fn *done, void *ctx, struct err *ret_err)
 {
 	bool devices[SPEC_DRIVES_MAX];
-	const struct qemu_argv_args a = qemu_args_of(drv, to, devices);
+	struct qemu_argv_args a = qemu_args_of(drv, to, devices);
 	int r = qemu_step_begin(d, STEP_CHANGE, done, ctx, ret_err);
 
 	if (r < 0)
 		return r;
 	d->info.strayed = false;
-	qemu_taps_close(&d->taps); /* a tap must go when QEMU closes it */
+	a.unlocked = d->info.unlocked; /* all its files get their locks together */
+	qemu_taps_close(&d->taps);     /* a tap must go when QEMU closes it */
 	qemu_plan_change(from, &a, &d->change.plan);
 	qemu_change_run(d, changed);
 	return 0;

@@ -178,6 +178,10 @@ struct domain {
 	struct qemu_copies copies;
 	struct qemu_change change;
 	struct {
+		struct json_t *drives, *nodes;	/* owned; @drives is set during a try */
+		struct mono tried;		/* 0: never */
+	} relock;
+	struct {
 		struct child *child;	/* that flushes now */
 		struct env_timer *timer; /* of the next time */
 		void (*then)(struct domain *d); /* told once the first flush is over */
@@ -247,6 +251,11 @@ int qemu_change(void *drv, struct domain *d, const struct guest_spec *from, cons
 void qemu_change_run(struct domain *d, qemu_then_fn *then);
 void qemu_change_forget(struct domain *d);
 void qemu_device_left(struct domain *d, const struct json_t *data);
+
+/* qemu_relock.c */
+void qemu_relock(void *drv, struct domain *d, const struct guest_spec *spec, int64_t pause_us);
+void qemu_relock_look(struct domain *d);	/* its process is known: sets info.unlocked */
+void qemu_relock_forget(struct domain *d);
 
 /* qemu_wire.c: @done gets @d. */
 int qemu_wire(struct domain *d, const struct spec_nic *nic, child_done_fn *done, struct child **ret_child, struct err *ret_err);

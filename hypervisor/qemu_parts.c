@@ -87,7 +87,10 @@ static void put_net(const struct qemu_argv_args *a, const struct net_disk *d, co
 			   id_text(&a->spec->uuid, uuid));
 }
 
-/* The image lock keeps a second QEMU away. The TPM's volume is swtpm's: QEMU only reads it, for snapshots. */
+/*
+ * The image lock keeps a second QEMU away. A device's lock is its host's alone, so no other host's process can hold it. The TPM's volume is
+ * swtpm's: QEMU only reads it, for snapshots.
+ */
 static void put_file(const struct qemu_argv_args *a, const struct spec_disk *drive, struct buf *b)
 {
 	size_t i = index_of(a, drive);
@@ -97,8 +100,18 @@ static void put_file(const struct qemu_argv_args *a, const struct spec_disk *dri
 	if (a->disk_is_device[i] && a->disk_formats && strcmp(a->disk_formats[i], "raw") != 0)
 		buf_printf(b, ",file.node-name=%s" QEMU_DISK_FILE, qemu_node_name(drive, node));
 	buf_printf(b, ",file.locking=%s,file.aio=threads,file.filename=",
-		   a->unlocked || drive->at.slot == SPEC_SLOT_TPM ? "off" : "on");
+		   (a->unlocked && !a->disk_is_device[i]) || drive->at.slot == SPEC_SLOT_TPM
+			   ? "off"
+			   : "on");
 	qemu_put_value(b, a->disk_paths[i]);
+}
+
+bool qemu_option_is_unlocked_file(const char *option)
+{
+	char tpm[32];
+
+	snprintf(tpm, sizeof(tpm), ",node-name=disk%u,", (unsigned)SPEC_SLOT_TPM);
+	return strstr(option, ",file.driver=file,file.locking=off,") && !strstr(option, tpm);
 }
 
 /*

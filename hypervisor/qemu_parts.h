@@ -36,4 +36,10 @@ void qemu_put_value(struct buf *b, const char *value);
 /* The part's options as the arguments of a QMP command. On the heap. */
 char *qemu_part_json(const struct qemu_part *part);
 
+/* Behind a drive's node name: the nodes of its file and its base once they are opened anew (qemu_relock.c). */
+#define QEMU_DISK_LOCKED "-locked"
+#define QEMU_DISK_BASE   "-base"
+/* Whether this word of a command line opens a drive's image file without the locks that it should have. */
+bool qemu_option_is_unlocked_file(const char *option);
+
 #endif

@@ -79,6 +79,14 @@ static void open_volumes(const struct qemu_argv_args *to, qemu_plan *plan)
 }
 
 /* An unplugged device lets go of its volume a moment after it has left the list. */
+static void close_node(qemu_plan *plan, const char *drive, const char *suffix)
+{
+	struct qemu_action *close =
+		add(plan, ACT_INSIST, "blockdev-del", "{s:s+}", "node-name", drive, suffix);
+
+	snprintf(close->with, sizeof(close->with), "%.23s%s", drive, suffix);
+}
+
 static void close_rest(const struct guest_spec *from, const struct guest_spec *to, qemu_plan *plan)
 {
 	const struct spec_disk *d;
@@ -87,10 +95,9 @@ static void close_rest(const struct guest_spec *from, const struct guest_spec *t
 
 	for (size_t i = 0; (d = spec_volume(from, i)); i++)
 		if (!spec_drive_with(to, d->pool, d->volume)) {
-			struct qemu_action *close = add(plan, ACT_INSIST, "blockdev-del", "{s:s}",
-							"node-name", qemu_node_name(d, node));
-
-			STRCPY(close->with, node);
+			close_node(plan, qemu_node_name(d, node), "");
+			close_node(plan, node, QEMU_DISK_LOCKED);
+			close_node(plan, node, QEMU_DISK_BASE);
 			add(plan, ACT_TRY, "object-del", "{s:s+}", "id", node, "-secret");
 		}
 	vec_each(nic, &from->nics)

@@ -3,6 +3,7 @@
 #include "qemu_proc.h"
 
 #include "qemu_argv.h"
+#include "qemu_parts.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -100,6 +101,17 @@ int qemu_proc_check(int pid, const char *dir, const struct id *uuid, uint64_t *r
 		return -ESRCH;
 	r = shares_folder(pid, dir);
 	return r < 0 ? r : qemu_proc_start(pid, ret_start);
+}
+
+bool qemu_proc_has_unlocked_file(int pid)
+{
+	_cleanup_(mem_freep) char *cmdline = mem_alloc0(CMDLINE_MAX);
+	ssize_t n = read_cmdline(pid, cmdline);
+
+	for (const char *word = cmdline; word < cmdline + n; word += strlen(word) + 1)
+		if (qemu_option_is_unlocked_file(word))
+			return true;
+	return false;
 }
 
 /* As qemu_proc_check, for whatever guest it says that it is. */

@@ -16,6 +16,8 @@
  * may mean another one.
  */
 int qemu_proc_check(int pid, const char *dir, const struct id *uuid, uint64_t *ret_start);
+/* Whether its command line opens a guest's image file without locks. False if it cannot be read. */
+bool qemu_proc_has_unlocked_file(int pid);
 /* When it was started, of whatever process that is. Errors as above. */
 int qemu_proc_start(int pid, uint64_t *ret_start);
 /* The first pid above @after of such a process, 0 when there is none, or -errno. Reads all of /proc. */

@@ -57,6 +57,7 @@ int qemu_record_write(const char *dir, const struct qemu_record *r, struct err *
 	buf_str(&b, r->carries ? ",\"carries\":true" : "");
 	buf_str(&b, r->confined ? ",\"confined\":true" : "");
 	buf_str(&b, r->pluggable ? ",\"pluggable\":true" : "");
+	buf_str(&b, r->relocked ? ",\"relocked\":true" : "");
 	buf_str(&b, r->shaped ? ",\"shaped\":true" : "");
 	buf_str(&b, r->untuned ? ",\"untuned\":true" : "");
 	buf_printf(&b,
@@ -133,6 +134,7 @@ static int read_root(json_t *root, struct qemu_record *r)
 	read_bool(root, "carries", &r->carries);
 	read_bool(root, "confined", &r->confined);
 	read_bool(root, "pluggable", &r->pluggable);
+	read_bool(root, "relocked", &r->relocked);
 	read_bool(root, "shaped", &r->shaped);
 	read_bool(root, "untuned", &r->untuned);
 	return read_peers(root, &r->peers);

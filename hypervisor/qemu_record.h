@@ -24,6 +24,7 @@ struct qemu_record {
 	bool untuned;           /* limits and VLANs are not set yet: it must not run */
 	bool shaped;            /* a card has had a rate */
 	bool pluggable;         /* the guest can eject devices */
+	bool relocked;          /* it has taken the image locks that its command line leaves out */
 	struct tcp_peers peers; /* that it was connected to: the servers of its disks */
 };
 

@@ -285,6 +285,7 @@ int qemu_attach(struct domain *d, int pid, uint64_t start, struct err *ret_err)
 	qemu_words_keep(d);
 	d->info.pid = d->record.pid = pid;
 	d->record.start = started;
+	qemu_relock_look(d);
 	d->pid_watch = loop_fd_add(d->q->loop, fd, POLLIN, process_ended, d);
 	return 0;
 }

@@ -4,6 +4,7 @@
 #include "check_priv.h"
 
 #include "policy/guard.h"
+#include "policy/lookup.h"
 #include "policy/watchdog.h"
 
 void api_guard_on(void *ctx, struct call *call)
@@ -163,6 +164,23 @@ void api_guard_alarms(const struct model *m, const struct engine_status *s, stru
 		node_alarm(m, n, s->clock_us, j);
 }
 
+static void check_locks(const struct model *m, findings *ret)
+{
+	static const struct advice advice = {
+		SEVERITY_WARNING,
+		"nothing keeps qemu-img or a second QEMU from writing to its disks",
+		"reconnect or power off the host that has its frozen process; the guest then takes "
+		"its locks by itself"
+	};
+	struct map_iter it = { 0 };
+	const struct guest *g;
+
+	while ((g = map_next(m->lookup->awake, &it)))
+		if (guard_lacks_locks(g))
+			finding_add(ret, &advice, SAY("guest ", g->name),
+				    "it runs without image locks");
+}
+
 void check_guard(const struct check_facts *f, findings *ret)
 {
 	static const struct advice unguarded = {
@@ -189,4 +207,5 @@ void check_guard(const struct check_facts *f, findings *ret)
 	if (slowest)
 		finding_add(ret, &wait, "guard", "the wait for an expiry is up to %s",
 			    guard_wait_text(slowest).text);
+	check_locks(f->model, ret);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that show guests. */
 #include "api_priv.h"
+#include "policy/guard.h"
 #include "definitions.h"
 #include "policy/planner.h"
 #include "policy/room.h"
@@ -86,6 +87,8 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 	api_memory_json(j, g);
 	jsonw_kv_str(j, "desired", desired_text(g->desired));
 	jsonw_kv_i64(j, "drains_again_us", ha_drains_again(g) ? g->move_retry_us : 0);
+	if (guard_lacks_locks(g))
+		jsonw_kv_bool(j, "image_locks", false);
 	api_installation_json(j, g);
 	jsonw_kv_u64(j, "memory_max_mib", g->memory_mib);
 	jsonw_kv_u64(j, "memory_mib", g->balloon_mib ?: g->memory_mib);

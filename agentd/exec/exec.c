@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The executor's jobs: each operation of the model that is ours becomes one, is stepped, and is reported. */
 #include "exec_priv.h"
+#include "relock.h"
 
 #include <stdarg.h>
 #include <stdio.h>
@@ -339,6 +340,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	watch_pools(x);
 	offers_watch(x);
 	pulse_watch(x);
+	relock_follow(x);
 	carry_sweep(x);
 	devices_watch(x);
 	devices_confirm(x);

@@ -1,0 +1,72 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A guest that is recovered beside its own frozen process has no image locks, says so, and takes them later."""
+
+from __future__ import annotations
+
+import os
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from conftest import numbers
+from guardkit import guarded
+from labkit import Lab, wait_for
+from shellkit import Shell
+
+
+@pytest.fixture
+def cluster():
+    lab = Lab(f"relock-{os.getpid()}-{next(numbers)}")
+    try:
+        yield guarded(lab, token=1000)
+    finally:
+        lab.down()
+
+
+def is_locked(image):
+    form = "qcow2" if image.suffix == ".qcow2" else "raw"
+    done = subprocess.run(["qemu-io", "-f", form, "-c", "length", image], capture_output=True, text=True, check=False)
+    assert done.returncode == 0 or '" lock' in done.stderr, done.stderr
+    return done.returncode != 0
+
+
+def open_files(cluster, guest):
+    (pid,) = cluster.node(guest.do("show")["node"]).guests()
+    return {Path(os.readlink(fd)).name for fd in Path(f"/proc/{pid}/fd").iterdir()}
+
+
+def test_the_locks_come_back_and_the_disks_work_as_before(cluster):
+    pool = cluster.lab.folder / "srv/domus"
+    for base, clone in (("base", "linked"), ("other", "plugged")):
+        cluster.ask("volume", "create", base, "8M")
+        cluster.ask("volume", "clone", base, clone, "--thin")
+    guest = Shell(cluster, "one").create(disks=[{"volume": "one"}, {"volume": "linked"}])
+    images = [pool / name for name in ("one.raw", "linked.qcow2", "plugged.qcow2")]
+
+    cluster.lab.isolate("n1")
+    wait_for(lambda: guest.do("show").get("image_locks") is False, 60, "the guest is not shown without its locks", 0.2)
+    owner, boot = cluster.node(guest.do("show")["node"]), guest.boot()
+    assert "warning: guest one: it runs without image locks" in owner.exec("domus", "check", check=False).stdout
+    assert "image locks" in owner.exec("domus", "guest", "show", "one").stdout
+    guest.do("disk add", "plugged")
+    owner.agent("restart")
+    guest.until("echo before | dd of=/dev/vdb conv=fsync status=none; ls /dev/vdc", "/dev/vdc")
+    assert guest.do("show")["image_locks"] is False and not is_locked(images[2])
+
+    cluster.lab.heal()
+    wait_for(lambda: "image_locks" not in guest.do("show"), 60, "the guest does not take its locks", 0.2)
+    assert not cluster.node("n1").guests() and all(map(is_locked, images))
+    owner.agent("restart")
+    cluster.settle()
+    guest("echo after | dd of=/dev/vda conv=fsync status=none")
+    assert images[0].read_bytes().startswith(b"after")
+    guest.do("disk remove", "disk2")
+    assert not {"plugged.qcow2", "other.raw"} & open_files(cluster, guest)
+    place = cluster.lab.folder / "backups"
+    place.mkdir()
+    cluster.ask("backup", "create", "one", "--to", str(place), timeout=120)
+    cluster.ask("snapshot", "create", "default/linked", "kept")
+    guest.survive()
+    assert guest("dd if=/dev/vdb iflag=direct count=1 status=none | head -n 1") == "before" and guest.boot() == boot
+    assert all(map(is_locked, images[:2])) and "image_locks" not in guest.do("show")
