@@ -4,6 +4,7 @@
 #include "ha_priv.h"
 #include "policy/apply/volume_again.h"
 #include "policy/device.h"
+#include "policy/guard.h"
 #include "policy/timing.h"
 
 /* A node that is back within the profile's delay keeps its power and its guests. */
@@ -16,8 +17,10 @@ static bool delay_is_over(struct ha_round *r, const struct node *n)
 
 static bool gone_for_long(struct ha_round *r, const struct node *n)
 {
+	int64_t grace_us = r->conf->agent_grace_us + (n->terms.updates ? GUARD_UPDATE_S * US_PER_S : 0);
+
 	return (n->state == NODE_LOST && ha_wait_until(r, n->away_until_us) && delay_is_over(r, n)) ||
-	       (n->state == NODE_AWAY && ha_wait_until(r, n->since_us + r->conf->agent_grace_us) &&
+	       (n->state == NODE_AWAY && ha_wait_until(r, n->since_us + grace_us) &&
 		ha_wait_until(r, n->away_until_us));
 }
 

@@ -67,6 +67,18 @@ static void test_a_device_is_used_after_the_delay_also_on_a_guarded_node(void **
 	assert_true(is_being_fenced(a));
 }
 
+static void test_an_agent_that_an_update_holds_up_has_more_time(void **state)
+{
+	struct arena *a = *state;
+
+	model_node(a->m, 1)->terms.updates = true;
+	arena_open(a, WITHOUT_1, ALL);
+	a->now += 149 * US_PER_S;
+	assert_false(is_being_fenced(a));
+	a->now += US_PER_S;
+	assert_true(is_being_fenced(a));
+}
+
 static void test_a_person_need_not_wait(void **state)
 {
 	struct arena *a = *state;
@@ -128,6 +140,7 @@ int main(void)
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 	const struct CMUnitTest tests[] = {
 		TEST(test_a_device_is_used_after_the_delay_also_on_a_guarded_node),
+		TEST(test_an_agent_that_an_update_holds_up_has_more_time),
 		TEST(test_a_person_need_not_wait),
 		TEST(test_both_halves_of_a_pair_wait),
 		TEST(test_the_lease_is_the_larger_of_two),
