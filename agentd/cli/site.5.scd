@@ -64,6 +64,9 @@ A statement has one line, and a backslash at the end continues it. Words are as 
 *guard* *on*|*off* [*--softdog*]
 	See *domus-guard*(7).
 
+*timing* *steady*|*fast* [*--keep-token*]
+	See *domus-timing*(7).
+
 Keep passwords out of git by _KEY_=@_FILE_. No value of a fence device or an alert is ever shown, and only root can compare them.
 
 # WHAT APPLY DOES

@@ -199,7 +199,7 @@ int site_plan(struct cli *cli, const struct site *site, site_changes *ret, struc
 	int rc = fetch(&p, ret_stamp) ?: plan_hosts(&p) ?: plan_guests(&p);
 
 	if (rc == 0)
-		rc = each(&p, "backup", site_plan_backup) ?: each(&p, "guard", site_plan_guard);
+		rc = each(&p, "backup", site_plan_backup) ?: each(&p, "timing", site_plan_timing) ?: each(&p, "guard", site_plan_guard);
 	if (rc == 0)
 		name_others(&p);
 	model_free(p.model);

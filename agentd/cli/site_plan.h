@@ -22,7 +22,7 @@ struct site_plan {
 typedef int site_plan_fn(struct site_plan *p, struct statement *s);
 site_plan_fn site_plan_pool, site_plan_volume;
 site_plan_fn site_plan_node, site_plan_fact, site_plan_fence, site_plan_alert, site_plan_guard,
-	site_plan_backup;
+	site_plan_timing, site_plan_backup;
 site_plan_fn site_plan_stop, site_plan_undefine, site_plan_definition, site_plan_start;
 /* Sorts the changes from @first on, which start or stop guests, as the rules `order` want it. */
 void site_plan_sort(struct site_plan *p, size_t first, bool stops);

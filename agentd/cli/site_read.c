@@ -33,6 +33,7 @@ static const struct kind {
 	{ "fence", "NODE AGENT [KEY=VALUE|KEY=@FILE]...", 2, -1, OPT(POWER_ON) | OPT(FORCE) },
 	{ "alert", "NAME mail|webhook|PROGRAM|absent [KEY=VALUE|KEY=@FILE]...", 2, -1, 0 },
 	{ "guard", "on|off [--softdog]", 1, 1, OPT(SOFTDOG) },
+	{ "timing", "steady|fast [--keep-token]", 1, 1, OPT(KEEP_TOKEN) },
 };
 
 char *site_path(const struct site *site, const char *path)
@@ -47,12 +48,12 @@ char *site_path(const struct site *site, const char *path)
 	return buf_take(&out);
 }
 
-/* "web1" and "default/web1" are one volume, and there is one guard. */
+/* "web1" and "default/web1" are one volume, and there is one guard and one timing profile. */
 static const char *subject(const char *kind, const char *name)
 {
 	if (!strcmp(kind, "volume") && !strncmp(name, "default/", strlen("default/")))
 		return name + strlen("default/");
-	return strcmp(kind, "guard") ? name : "";
+	return strcmp(kind, "guard") && strcmp(kind, "timing") ? name : "";
 }
 
 struct statement *site_find(const struct site *site, const char *kind, const char *name)

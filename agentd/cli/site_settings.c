@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A site's facts, fence devices, recipients of alerts, schedules and guard. */
+ * A site's facts, fence devices, recipients of alerts, schedules, timing profile and guard. */
 #include "site_plan.h"
 
 #include "backup.h"
@@ -7,6 +7,7 @@
 
 #include "hypervisor/spec.h"
 #include "policy/fact.h"
+#include "policy/timing.h"
 
 #include <errno.h>
 #include <unistd.h>
@@ -189,6 +190,30 @@ int site_plan_guard(struct site_plan *p, struct statement *s)
 	site_say(c, "guard", NULL);
 	site_pass(c, s, 0, OPT(SOFTDOG));
 	c->speaks = on;
+	return 0;
+}
+
+/* Steady is committed before the token rises, so a short token may be an interrupted change. */
+int site_plan_timing(struct site_plan *p, struct statement *s)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	enum profile profile = profile_parse(s->cli.args[0]);
+	struct site_change *c;
+	bool same, short_token;
+	int ret;
+
+	if (profile == PROFILE_INVALID)
+		return cli_error(&s->cli, EXIT_USAGE, "write: timing steady, or: timing fast");
+	ret = cli_call(p->cli, METHOD_CLUSTER_TIMING, NULL, &r);
+	same = ret == 0 && !strcmp(cli_str(r.result, "profile"), s->cli.args[0]);
+	short_token = profile == PROFILE_STEADY && !cli_flag(&s->cli, OPT_KEEP_TOKEN) &&
+		      cli_int(r.result, "token_ms") < timing_of(profile)->token_ms;
+	if (ret || (same && !short_token))
+		return ret;
+	c = site_add(p, SITE_CHANGE, "timing", "", "%s%s -> %s", cli_str(r.result, "profile"),
+		     same ? " with a short token" : "", s->cli.args[0]);
+	site_say(c, "cluster", "timing", NULL);
+	site_pass(c, s, 0, OPT(KEEP_TOKEN));
 	return 0;
 }
 

@@ -176,21 +176,22 @@ static void plan_guard(struct setup *s)
 /* A cluster that exists keeps its timings, unless its own setup was interrupted before this step. */
 static void plan_timing(struct setup *s)
 {
-	const char *chosen = s->options[OPTION_TIMING];
-	bool founds =
-		g_str_equal(s->wishes.role, "first") && *s->wishes.timing &&
-		!json_is_true(json_object_get(json_object_get(s->status, "timing"), "chosen"));
+	const json_t *now = json_object_get(s->status, "timing");
+	const char *asked = s->options[OPTION_TIMING];
+	bool was_chosen = json_is_true(json_object_get(now, "chosen"));
+	bool founds = g_str_equal(s->wishes.role, "first") && *s->wishes.timing && !was_chosen;
+	bool sets_token = asked && s->is_member && !s->options[OPTION_RING_TIMEOUT];
 
-	if (!chosen && !founds)
+	if (asked ? was_chosen && g_str_equal(asked, text_at(now, "profile")) : !founds)
 		return;
-	s->wishes.timing = chosen ?: s->wishes.timing;
+	s->wishes.timing = asked ?: s->wishes.timing;
 	report_add(s->proposal, "timing",
 		   g_str_equal(s->wishes.timing, "steady")
 			   ? "steady: waits out short network outages [--timing]"
 			   : "fast: needs two dedicated links for the ring [--timing]");
 	vec_push(&s->phases[PHASE_CLUSTER].forth,
 		 (struct step){ .argv = { "domus", "cluster", "timing", s->wishes.timing,
-					  chosen && s->is_member ? NULL : "--keep-token" },
+					  sets_token ? NULL : "--keep-token" },
 				.quiet = true });
 }
 

@@ -32,7 +32,10 @@ def test_from_one_host_to_three_and_back(make_lab) -> None:
     third = set_up(n3, "--join", second["token"])
     expect_ring(n1, n2, n3)
     # The clock, KVM and the programs are those of the machine that runs the test.
-    assert [text for text in third["left"] if not text.startswith("this node:")] == []
+    (left,) = [text for text in third["left"] if not text.startswith("this node:")]
+    assert "n1, n2, n3" in left and "domus guard test" in left
+    timing = domus(n3, "cluster", "timing")
+    assert (timing["profile"], timing["token_ms"]) == ("steady", 3100)
     assert all(node["guard"]["armed"] for node in domus(n1, "guard", "status")["nodes"])
     assert n1.daemon_pid("corosync") == corosync
     assert (n3.folder / "etc/authkey").stat().st_mode & 0o777 == 0o400

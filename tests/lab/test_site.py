@@ -141,6 +141,7 @@ def test_what_cannot_be_done_changes_nothing(cluster):
     ("site", 'alert a mail "to=secret', "site:1: a quote has no end"),
     ("site", "guest a runing", "write running, stopped, absent"),
     ("site", "guard maybe", "guard on"),
+    ("site", "timing slow", "timing steady"),
     ("site", "# nothing", "holds no NAME.json"),
     ("site.txt", "guard on", "would not be read"),
     ("a.json", '{"name": "a", "memory": 1}', "a.json"),

@@ -63,7 +63,7 @@ def test_the_profile_changes_under_a_guest_and_steady_rides_out_an_outage(empty_
         assert writer.witness() == before and not harm(empty_lab)
 
 
-def test_a_change_that_cannot_reach_all_hosts_changes_nothing(empty_lab):
+def test_a_change_that_cannot_reach_all_hosts_changes_nothing_and_apply_finishes_half_of_one(empty_lab):
     cluster = guarded(empty_lab, arm=False)
     cluster.node("n3").crash()
     cluster.wait_node("n3", "lost")
@@ -72,6 +72,15 @@ def test_a_change_that_cannot_reach_all_hosts_changes_nothing(empty_lab):
     assert cluster.ask("cluster", "timing")["profile"] == "fast"
     shown = cluster.ask("cluster", "timing", "steady", "--keep-token")
     assert (shown["profile"], shown["token_ms"]) == ("steady", 700)
+
+    cluster.repair()
+    site = empty_lab.folder / "site"
+    site.mkdir()
+    (site / "site").write_text("timing steady\n")
+    assert "with a short token" in cluster.node("n2").exec("domus", "diff", str(site), check=False).stdout
+    cluster.ask("apply", str(site), "--yes")
+    assert [runtime(node, "token") for node in empty_lab.nodes] == [3100] * 3
+    assert "timing" not in cluster.node("n2").exec("domus", "diff", str(site)).stdout
 
 
 def test_a_watchdog_is_measured_and_one_that_does_not_bite_is_not_used(empty_lab):
