@@ -1,7 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """The guard, on three lab nodes with Linux guests.
 
-guard.failover_no_device_s, guard.failover_device_s   from the cut of a node's power until another node's QEMU has answered `cont`
+steady.failover_guard_s, steady.failover_device_s     from the cut of a node's power until another node's QEMU has answered `cont`;
+                                all watchdogs were tested before
+steady.outage_device_s          the longest cut of one node's cable, in whole seconds, after which its host is still on
+steady.outage_guard_s           the same for all cables, storage included, with the guard alone and a guest that writes, in steps of 4 s
+
+With the profile fast:
+guard.failover_no_device_s, guard.failover_device_s   as above
 guard.freeze_ms                 from corosync's line about the ring of one until guardd holds that node's three guests for still
 guard.freeze_after_expiry_ms    the same from the end of the lease
 guard.false_alarms              freezes, resets, killed agents and lost nodes of a healthy cluster whose processors are busy
@@ -10,6 +16,8 @@ guard.false_alarms              freezes, resets, killed agents and lost nodes of
 from __future__ import annotations
 
 import argparse
+import contextlib
+import itertools
 import os
 import signal
 import statistics
@@ -21,8 +29,9 @@ from pathlib import Path
 sys.path[:0] = [str(Path(__file__).parents[1] / "lab"), str(Path(__file__).parents[1])]
 
 import figures  # noqa: E402
-from guardkit import STILL, bites, freezes, guarded, killed_agents, state  # noqa: E402
+from guardkit import STILL, GuardedCluster, bites, freezes, guarded, killed_agents, state  # noqa: E402
 from labkit import Lab, Node, wait_for  # noqa: E402
+from outagekit import Writer  # noqa: E402
 
 RUNS = int(os.environ.get("RUNS") or 5)
 GUESTS = ("web1", "web2", "web3")
@@ -43,16 +52,37 @@ def has_run(run_record: Path) -> bool:
     return run_record.exists() and '"ran":true' in run_record.read_text()
 
 
-def fail_over(lab: Lab, name: str, token: int, devices: bool) -> None:
+def test_watchdogs(cluster: GuardedCluster) -> None:
+    """As a site does before it has guests."""
+    for node in cluster.lab.nodes:
+        cluster.ask("guard", "test", node.name, "--yes", "--no-wait")
+        wait_for(lambda: not node.is_on, 60, f"{node.name} is not reset", 0.1)
+        cluster.repair()
+        cluster.wait_armed()
+
+
+def outage(lab: Lab, name: str, lengths: range, devices: bool) -> None:
+    """Each run tries ever longer cuts, up to the first that does harm."""
+    cluster, longest = guarded(lab, token=3000, devices=devices, profile="steady"), []
+    with contextlib.closing(Writer(cluster)) as writer:
+        for _ in range(RUNS):
+            survived = itertools.takewhile(lambda seconds: writer.survives(seconds, everywhere=not devices), lengths)
+            longest.append(max(survived, default=0))
+    record(lab, name, "s", longest, tried=[lengths[0], lengths[-1], lengths.step])
+
+
+def fail_over(lab: Lab, name: str, token: int, devices: bool, profile: str = "fast") -> None:
     """Cuts the power of the guest's node, again and again."""
-    cluster, times = guarded(lab, token=token, devices=devices), []
+    cluster, times = guarded(lab, token=token, devices=devices, profile=profile), []
+    if not devices:
+        test_watchdogs(cluster)
     for _ in range(RUNS):
         cluster.run()
         guest = cluster.guest()
         records = [Path(f"/proc/{node.life.pid}/root/run/domus/guests/{guest['uuid']}.json") for node in cluster.others(guest["node"])]
         began = time.monotonic()
         cluster.node(guest["node"]).crash()
-        wait_for(lambda: any(map(has_run, records)), 60, "the guest does not run elsewhere")
+        wait_for(lambda: any(map(has_run, records)), 120, "the guest does not run elsewhere")
         times.append(time.monotonic() - began)
         cluster.repair()
         cluster.wait_armed()
@@ -116,17 +146,23 @@ def false_alarms(lab: Lab, seconds: int, yielding: bool) -> None:
 def main() -> None:
     """The logs of the last lab stay in BUILD/lab."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--only", choices=("times", "alarms"))
+    parser.add_argument("--only", choices=("outages", "steady", "times", "alarms"))
     parser.add_argument("--seconds", type=int, default=3600, help="of the wait for false alarms")
     parser.add_argument("--yielding", action="store_true", help="the loops take only the time that other programs leave")
     args, lab = parser.parse_args(), Lab("bench-guard")
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     try:
-        if args.only != "alarms":
+        if args.only in (None, "outages"):
+            outage(lab, "steady.outage_device_s", range(8, 15), devices=True)
+            outage(lab, "steady.outage_guard_s", range(30, 59, 4), devices=False)
+        if args.only in (None, "steady"):
+            fail_over(lab, "steady.failover_device_s", 3000, devices=True, profile="steady")
+            fail_over(lab, "steady.failover_guard_s", 3000, devices=False, profile="steady")
+        if args.only in (None, "times"):
             fail_over(lab, "guard.failover_no_device_s", 600, devices=False)
             fail_over(lab, "guard.failover_device_s", 300, devices=True)
             freeze(lab)
-        if args.only != "times":
+        if args.only in (None, "alarms"):
             false_alarms(lab, args.seconds, args.yielding)
     finally:
         lab.down(keep_logs=True)

@@ -156,6 +156,7 @@ class Demo:
         self.run(one, "cluster", "init", "demo")
         self.run(two, "cluster", "join")
         self.run(three, "cluster", "join")
+        say("the timing profile is fast, to keep this short; domus setup chooses steady, which waits out network outages")
         for node in self.lab.nodes:
             domus(one, "fence", "set", node.name, "fence_lab", f"lab_dir={self.lab.folder}", f"port={node.name}")
         shown("n1", "domus fence set n1 fence_lab port=n1 ...        and so for n2 and n3")

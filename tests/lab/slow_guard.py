@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import signal
 from pathlib import Path
@@ -17,6 +18,7 @@ from guardkit import RUNS, STILL, GuardedCluster, bites, freezes, guarded, kille
 from labboard import cgroup_of
 from labkit import Checker, Lab, Node, domus, get_page, guest_address, wait_for
 from labproc import arguments_of
+from outagekit import Writer
 from shellkit import Shell
 from test_net import Nbd
 from test_ways import own_pool
@@ -245,3 +247,27 @@ def test_the_last_node_does_not_freeze_when_the_others_are_stopped(cluster):
         node.agent("stop")
     keeps_calm(cluster, 10)
     assert cluster.page().boot == first.boot
+
+
+def test_steady_rides_out_a_switch_that_is_away_with_the_storage_behind_it(cluster):
+    cluster.ask("cluster", "timing", "steady")
+    with contextlib.closing(Writer(cluster)) as writer:
+        assert writer.survives(30, everywhere=True) and not total(cluster, freezes)
+
+
+def test_steady_rides_out_a_system_disk_that_stalls(cluster):
+    """The agent hangs in it, and so does a reload of guardd."""
+    cluster.ask("cluster", "timing", "steady")
+    first, n1 = cluster.run(on="n1"), cluster.node("n1")
+    cluster.devices = True
+    cluster.set_fence("n1")
+    life, agent = n1.life, n1.daemon_pid("agent")
+    (n1.board / "slow-disk").touch()
+    os.kill(agent, signal.SIGSTOP)
+    os.kill(n1.daemon_pid("guardd"), signal.SIGHUP)
+    keeps_calm(cluster, 20)
+    (n1.board / "slow-disk").unlink()
+    os.kill(agent, signal.SIGCONT)
+    cluster.settle()
+    cluster.wait_armed()
+    assert n1.life == life and cluster.page().boot == first.boot and not total(cluster, freezes)

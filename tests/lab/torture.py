@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Five guarded nodes under random trouble: torture.py ROUNDS SEED.
+"""Five guarded nodes under random trouble: torture.py ROUNDS SEED, with the timing profile in $PROFILE (default: fast).
 
 Each round strikes the node of a guest, and often a second one, mends all, and waits until the guests write again. Every
 other round has fence devices. stamps.py judges. At the end the guard of one node is put out of action, and stamps.py has
@@ -28,12 +28,15 @@ from labkit import DomusFailed, Lab, LabError, Node, wait_for  # noqa: E402
 from labproc import send_signal  # noqa: E402
 from stamps import Reader  # noqa: E402
 
-TOKEN, COEFFICIENT = 600, 0
+PROFILE = os.environ.get("PROFILE") or "fast"
+TOKEN, LONGEST_S = {"fast": (600, 16), "steady": (3000, 75)}[PROFILE]      # the longest fault outlasts the wait for an expiry
+COEFFICIENT = 0
 GUESTS = ("one", "two")
-LONGEST_S = 12      # of a fault: beyond the wait for an expiry
 LOG_LINES = 6
 FAULTS = {"isolate": 4, "mute": 2, "deaf": 2, "split": 2, "switch": 1, "flap": 2, "lossy": 2, "stop-corosync": 2, "stop-agent": 1,
-          "stop-guardd": 2, "stop-qemu": 1, "stop-node": 2, "kill-corosync": 1, "kill-agent": 1, "kill-guardd": 1, "kill-qemu": 1, "crash": 1}
+          "stop-guardd": 2, "stop-qemu": 1, "stop-node": 2, "kill-corosync": 1, "kill-agent": 1, "kill-guardd": 1, "kill-qemu": 1, "crash": 1,
+          "reload-guardd": 1}
+SIGNALS = {"stop": signal.SIGSTOP, "kill": signal.SIGKILL, "reload": signal.SIGHUP}
 LOSSY = "add table bridge lossy; add chain bridge lossy f { type filter hook forward priority 0; }; add rule bridge lossy f "
 
 
@@ -72,7 +75,7 @@ class Torture:
             node.pause()
         elif whom:
             for pid in filter(None, node.guests() if whom == "qemu" else [node.daemon_pid(whom)]):
-                send_signal(pid, signal.SIGSTOP if how == "stop" else signal.SIGKILL)
+                send_signal(pid, SIGNALS[how])
         elif fault == "lossy":
             self.lab.switch.exec("nft", f"{LOSSY} iifname {node.name} numgen random mod 100 < {self.random.randint(20, 80)} drop")
         else:
@@ -166,7 +169,7 @@ class Torture:
         guardkit.set_toothless(owner, True)
         self.strike("stop-guardd", owner)
         self.strike("isolate", owner)
-        wait_for(lambda: reader.records[GUESTS[0]].twice, 90, "without a guard no double run is found", 0.1)
+        wait_for(lambda: reader.records[GUESTS[0]].twice, 90 + LONGEST_S, "without a guard no double run is found", 0.1)
         return reader.verdict()[0]
 
 
@@ -176,18 +179,19 @@ def main(rounds: int, seed: int) -> int:
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     failed = True
     try:
-        torture = Torture(guardkit.guarded(lab, 5, TOKEN, COEFFICIENT), seed)
+        torture = Torture(guardkit.guarded(lab, 5, TOKEN, COEFFICIENT, profile=PROFILE), seed)
         torture.mend()
         for number in range(rounds):
             torture.round(number)
         twice, lost = torture.reader.verdict()
-        print(f"{rounds} rounds; twice: {twice}; lost: {lost}; of {sum(r.acknowledged() for r in torture.reader.records.values())} writes;",
+        print(f"{PROFILE}: {rounds} rounds; twice: {twice}; lost: {lost}; of {sum(r.acknowledged() for r in torture.reader.records.values())} writes;",
               f"{sum(map(guardkit.freezes, lab.nodes))} freezes, {sum(map(guardkit.bites, lab.nodes))} resets; proofs: {dict(torture.proofs)}")
         print(f"without a guard: {torture.without_guard()}")
         failed = bool(twice or lost)
     finally:
         lab.down(keep_logs=failed)
-    figures.write(lab.build, "guard", {f"torture.{name}": {"value": value, "unit": name.replace("_", " "), "runs": 1, "token": TOKEN, "coefficient": COEFFICIENT}
+    prefix = "torture" if PROFILE == "fast" else f"{PROFILE}.torture"
+    figures.write(lab.build, "guard", {f"{prefix}.{name}": {"value": value, "unit": name.replace("_", " "), "runs": 1, "token": TOKEN, "coefficient": COEFFICIENT}
                                        for name, value in (("rounds", rounds), ("double_runs", len(twice)), ("lost_writes", len(lost)))})
     return int(failed)
 

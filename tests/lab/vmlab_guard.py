@@ -17,12 +17,12 @@ UUID = "00000000-0000-4000-8000-000000000001"
 GUARDD = "exec /opt/domus-guardd </dev/null >>/run/agent.log 2>&1"
 # Arms, under a lease that began with the boot, and prints the state that shows this order.
 AGENT = """perl -MSocket -e 'socket(S, AF_UNIX, SOCK_SEQPACKET, 0); until (connect(S, pack_sockaddr_un("/run/domus/guard.sock"))) { sleep 1 }
-send(S, pack("Q5LCC", $$, 0, 0, $ARGV[0], 0, 0, 1, $ARGV[1]), 0);
+send(S, pack("Q5LCCx2QL", $$, 0, 0, $ARGV[0], 0, 0, 1, $ARGV[1], 0, $ARGV[2]), 0);
 do { sysread(S, $state, 1024) or die } until unpack("Q", $state) == $$; print unpack("H*", $state)'"""
 
 
-def order(machine: Machine, lease_us: int = 0, softdog: bool = False) -> State:
-    return State.of(bytes.fromhex(machine.sh(f"{AGENT} {lease_us} {int(softdog)}")))
+def order(machine: Machine, lease_us: int = 0, softdog: bool = False, watchdog_s: int = 0) -> State:
+    return State.of(bytes.fromhex(machine.sh(f"{AGENT} {lease_us} {int(softdog)} {watchdog_s}")))
 
 
 def boot(machine: Machine, driver: str = "i6300esb") -> int:
@@ -89,3 +89,25 @@ def test_a_kvm_guest_freezes_and_neither_a_crash_nor_a_shutdown_of_guardd_resets
     node.sh(f"kill {guardd}")
     lives_on(node)
     assert node.status(guardd).status == 0 and int(node.sh("cat /sys/class/watchdog/watchdog0/timeout")) > 1900
+
+
+def test_an_armed_host_cannot_sleep_and_takes_another_timeout(node):
+    boot(node)
+    assert "freeze" in node.sh("cat /sys/power/state")
+    assert order(node, watchdog_s=10).watchdog_s == 10
+    assert node.sh("cat /sys/class/watchdog/watchdog0/timeout").strip() == "10"
+    assert "Read-only" in node.sh("sh -c 'echo freeze >/sys/power/state' 2>&1 || :")
+
+
+def test_a_host_that_forbids_ptrace_is_not_armed(node):
+    boot(node)
+    node.sh("echo 3 >/proc/sys/kernel/yama/ptrace_scope")
+    assert "ptrace_scope" in order(node).text
+    assert node.sh("cat /sys/class/watchdog/watchdog0/state").strip() == "inactive"
+
+
+def test_the_agent_stays_in_memory(node):
+    boot(node)
+    agent = node.start("exec /opt/domus-agentd --accel tcg </dev/null >>/run/agent.log 2>&1")
+    wait_for(lambda: node.sh(f"cat /proc/{agent}/oom_score_adj").strip() == "-1000", 60, "the OOM killer may take the agent")
+    assert int(node.sh(f"awk '/VmLck/ {{ print $2 }}' /proc/{agent}/status")) > 0
