@@ -93,7 +93,9 @@ is away they are not watched; the rest of the cluster waits 30 seconds for it, t
 # COROSYNC
 
 The ring must use votequorum. The settings last_man_standing, auto_tie_breaker and allow_downscale are refused, and wait_for_all is with three
-nodes or more: under them quorate does not mean a majority. How soon the loss of a node is noticed is corosync's token and consensus time.
+nodes or more: under them quorate does not mean a majority. How soon the loss of a node is noticed is corosync's token and consensus time; see *domus-timing*(7).
+
+The agent locks its memory and exempts itself from the OOM killer, since its node's lease depends on it. Guests and tools are not exempt.
 
 Migrations use all links of the ring, at the TCP ports 61000 to 61099: see *domus-hypervisor*(7). Firewalls between the nodes must let them through.
 

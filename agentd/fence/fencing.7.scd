@@ -37,7 +37,8 @@ Domus cannot know that a level lacks a power supply. Build or change a level of 
 
 *delay=0s*
 	Against duels of two nodes without a majority: the other node waits so much longer before it fences this one. The node with the longer delay shoots first; with equal delays, the node with more guests.
-	The second node waits a further 8 s, and its own patience for each of its levels but one. A majority has no duel, and does not wait.
+	The second node waits a further 8 s (more on a slow ring), and its own patience for each of its levels but one. A majority has no duel, and ignores this value.
+	The fence delay of the timing profile comes first in each case; see *domus-timing*(7).
 
 # FABRIC DEVICES
 
@@ -57,4 +58,4 @@ One half of a pair cannot write to the ledger before its proof, so only its log 
 
 # SEE ALSO
 
-*domus*(8), *domus-guard*(7)
+*domus*(8), *domus-guard*(7), *domus-timing*(7)

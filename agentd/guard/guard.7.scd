@@ -10,6 +10,7 @@ domus-guard - fail over by watchdogs, without fence devices and without a person
 
 ```
 domus guard on
+domus guard test n1
 domus guard status
 domus plan fail n1
 ```
@@ -26,7 +27,33 @@ A host that is a virtual machine cannot be guarded: its watchdog stops when it i
 
 The setting is the cluster's. A node arms itself as soon as it can, also one that joins or boots later.
 
-*The price:* a guarded node without a majority runs no guests. Say *domus disarm* or *domus guard off* before you work on the ring's network.
+*The price:* a guarded node that is without a majority for longer than the TTL runs no guests. Run *domus disarm* or *domus guard off* before you work on the ring's network.
+A host that has been armed cannot be suspended or hibernated until its next boot.
+
+# TESTING A WATCHDOG
+
+Some watchdogs take twice their timeout, and some never reset the host. Test each one, best before there are guests, and again after a change of the board or its firmware:
+
+```
+domus node drain n1
+domus guard test n1       # on another node, to see the result at once
+domus node activate n1
+```
+
+domus-guardd stops feeding the watchdog, and the agent reports five times a second that the host still runs. The host is reset without a shutdown, so stop other programs on it first.
+Leave the host and its network alone until it is back: Domus cannot tell a reset button or a pulled cable from the watchdog. The guard may be on or off. *domus guard status* shows the result:
+
+untested
+	The wait counts twice the timeout. A test is valid for the driver that it was made with.
+
+reset after _N_ s
+	The wait counts that time, but never less than the timeout. For a longer timeout, the excess grows in proportion.
+
+failed
+	The host still ran after three timeouts and 2 s. The node is not guarded, also after a reboot, until it passes a test or has another driver. Its guests need a fence device or a person.
+
+A test has no result if the node is fenced or shut down meanwhile, or goes away in the first half of the timeout. It is refused while the node has guests or work, during a cluster update,
+and if the reset would cost the majority or the only good copy of a replicated volume.
 
 # WHAT HAPPENS
 
@@ -38,10 +65,11 @@ A node is cut off
 	node is shown as *fenced*. When it returns, it ends its frozen guests and takes part again. It needs no reboot.
 
 All nodes lose each other
-	All guests freeze, and go on when the network returns. A node that comes later than the others is given as long as the outage took, up to a minute.
+	Nothing happens within the TTL. After it all guests freeze, and go on when the network returns. A node that comes later than the others is given as long as the outage took, up to a minute.
 
-A guest's write hangs while its node is cut off
-	That write could still arrive, so the host is reset.
+A guest's write hangs when its node's TTL is over
+	That write could still arrive, so the host is reset. This is the usual case when the ring and the storage share one network, and with DRBD: an outage that outlasts the TTL
+	then resets every host whose guests write.
 
 All nodes lose the shared storage
 	The ring still answers, so no node is frozen, reset or fenced.
@@ -54,7 +82,10 @@ A node has lost its ledger, and waits for *domus cluster join*
 
 # PLANNED ENDS
 
-An update, restart or stop of the agent
+An update of Domus's packages, or a reload of domus-guardd
+	The node first gets a lease that is two minutes longer, and a watchdog timeout of 60 s.
+
+A restart or stop of the agent
 	The node keeps its guests for two minutes. Drain it first if the agent is to stay away for longer.
 
 A restart of corosync
@@ -72,24 +103,33 @@ If a host fails during such a time, the wait is that much longer; *domus node co
 
 ```
 TTL  = token + 2 x consensus + a qdevice's sync_timeout
-       + 2 x the slowest percent of the ledger's writes + 0.7 s
-wait = 1.1 x TTL + the watchdog's 4 s + 0.5 s
+       + 2 x the slowest percent of the ledger's writes + 0.7 s,
+       but at least 40 s with the profile steady
+wait = 1.1 x TTL + the watchdog's time + 0.5 s
 ```
 
-Each node takes these from its running corosync, and follows changes within 30 seconds. The wait begins when the others go on without the node's agent: after a host's crash, that takes about 2.2 token times.
-*domus guard status*, *node show*, *check* and *plan fail* show the wait and its parts. These lines in the section totem of corosync.conf give three nodes a wait of 7.9 s:
+The timing profile sets the token and the watchdog's timeout; see *domus-timing*(7). Each node reads its running corosync, and follows changes within 30 seconds. The wait begins when the others go on
+without the node's agent: after a host's crash, that takes about 2.2 token times. *domus guard status*, *node show*, *check* and *plan fail* show the wait and its parts. For three nodes:
 
-```
-token: 600
-token_coefficient: 100
-```
+[[ *profile*
+:- *watchdog resets on time*
+:- *untested*
+|  steady
+:  54.5 s
+:  64.5 s
+|  fast
+:  7.9 s
+:  11.9 s
 
 # LIMITS
 
-A frozen QEMU still holds its locks on image files. So while its node is missing, that guest starts and migrates without such locks, and qemu-img will not see that its disks are in use.
+A frozen QEMU still holds its locks on image files. So while its node is missing, that guest starts and migrates without such locks, and qemu-img does not see that its disks are in use.
+*domus guest show* and *domus check* say so. The guest takes its locks while it runs, as soon as the frozen process has ended or the file server has dropped that host's locks.
+
+The watchdog cannot be stopped, so it resets the host before kdump has written a crash dump. To get a dump, turn the guard off and reboot the host beforehand.
 
 An expiry proves that Domus's guests stand still, and nothing else. It is not passed on to Pacemaker.
 
 # SEE ALSO
 
-*domus*(8), *domus-guardd*(8)
+*domus*(8), *domus-timing*(7), *domus-guardd*(8)

@@ -5,4 +5,4 @@ guard.may := base
 guard.units := timing watchdog
 test_timing.may := arena policy
 test_watchdog.may := arena policy
-MANUALS += agentd/guard/guard.7.scd
+MANUALS += agentd/guard/guard.7.scd agentd/guard/timing.7.scd

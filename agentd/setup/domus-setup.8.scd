@@ -32,8 +32,11 @@ A node is named after its host, so give each host its own name first. A firewall
 
 	To drop the second link later, delete the lines *ring1\_addr* from corosync.conf on all hosts, and say *corosync-cfgtool -R*.
 
+*--timing* *steady*|*fast*
+	The timing profile; see *domus-timing*(7). Default: steady for a new cluster. An existing cluster keeps its profile, and an existing ring its token, unless this option is given on a member.
+
 *--ring-timeout* _MS_
-	Corosync's _token_, 300 to 4000. Default: 600. A join measures the round trip, and raises the timeout on all hosts if it is shorter than 40 of them.
+	Corosync's _token_, 300 to 10000. Default: that of the profile. A join measures the round trip, and raises the timeout on all hosts if it is shorter than 40 of them.
 
 *--bridge-on* _NIC_|*none*
 	The card, bond or VLAN that carries the guests. Default: a bridge that is there, else a new br0 on the interface of the default route. If the inviting host has chosen another interface, a newcomer takes the one of that name.
