@@ -79,7 +79,8 @@ static int run_probe(struct cli *cli)
 
 	if (rc == -ESRCH)
 		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
-				 "%s has %sprocess on this host", name ?: "no guest", name ? "no " : "a ");
+				 "%s has %sprocess on this host", name ?: "no guest",
+				 name ? "no " : "a ");
 	if (rc < 0)
 		return cli_error(cli, 1, "%s", err.text);
 	if (!print_json(cli, json_pack("{s:i}", "pid", record.pid)))

@@ -34,9 +34,9 @@ static void begin_stanza(struct rewrite *r, const char *method)
 	if (r->place >= 0)
 		return;
 	r->place = (gssize)r->others->len;
-	g_string_append_printf(
-		r->bridge, "\tbridge_ports %s\n\t%s %s\n\tbridge_stp off\n\tbridge_fd 0\n",
-		b->port.name, b->ifupdown2 ? "hwaddress" : "bridge_hw", b->port.mac);
+	g_string_append_printf(r->bridge,
+			       "\tbridge_ports %s\n\t%s %s\n\tbridge_stp off\n\tbridge_fd 0\n",
+			       b->port.name, b->ifupdown2 ? "hwaddress" : "bridge_hw", b->port.mac);
 }
 
 static int sort_line(struct rewrite *r, const char *line, struct err *ret_err)

@@ -78,9 +78,24 @@ What a script or an operator may notice after an update from an earlier release:
 *guest console reaches other nodes*
 	For a guest on another node the first release printed that node's name and exited with 4. The command now runs *ssh*(1). Set *DOMUS_SSH* to the empty string for the old result.
 
+*Drains and rules compare CPUs*
+	No guest is migrated to a node with another accelerator, another CPU vendor or an older QEMU, or without the features of its own *cpu*. Such a guest used to move, and now stays on a drained node. Run *domus plan drain* _NODE_ before maintenance; stop and start the guest, or use *domus guest migrate --force*. Memory that is saved from now on resumes by the same rule.
+
+*An empty directory is not taken for a pool*
+	A node that had the pool before, or whose peers share it, no longer marks an empty directory. Run *domus pool accept* _POOL_ on it after you have replaced its disk. For an NFS pool, add *bg* to its line in _/etc/fstab_; see *domus-storage*(7).
+
+*A DRBD copy waits for an online peer*
+	After a reboot, a copy starts no guest while the other holder is online and DRBD cannot connect. Each holder notes failed disks only after its next reboot.
+
+*ocf:domus:guest fails when it cannot know*
+	Without its *config* file and the agent, *monitor* and *stop* may fail with 1 where they used to report a stopped guest. Set *name* to avoid that.
+
+*corosync is restarted after a crash*
+	The package installs a drop-in with *Restart=on-failure* for _corosync.service_.
+
 # THE HOST'S PROGRAM
 
-No command travels between hosts. Each host runs _/etc/domus/update_ if that is there, else *domus-update-apt*. The agent's *--secrets-dir* moves that folder. domus-update-apt asks nothing, keeps changed configuration files, and removes no package. The arguments are:
+No command travels between hosts. Each host runs _/etc/domus/update_ if that is there, else *domus-update-apt*. The agent's *--secrets-dir* moves that folder. domus-update-apt asks nothing, keeps changed configuration files, and removes no package. It restarts corosync for a new libknet. Other libraries take effect when a guest or a daemon is next started; *needrestart -r l* lists those that still use old ones. The arguments are:
 
 *look* all|domus
 	Prints a line for each new package: *keep* _NAME_, *empty* _NAME_ or *reboot* _NAME_. The word *reboot* alone says that a reboot is due anyway.

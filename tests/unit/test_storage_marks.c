@@ -140,7 +140,8 @@ static void test_first_stays(void **state)
 /* What may be a bare mount point stays as it is. A volume in it, or a person's word, makes it the pool. */
 static void test_bare(void **state)
 {
-	static const char *const files[][2] = { { "a", "a/web1.qcow2" }, { "b", "b/.domus-pool.accept" } };
+	static const char *const files[][2] = { { "a", "a/web1.qcow2" },
+						{ "b", "b/.domus-pool.accept" } };
 	struct fixture *f = *state;
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
