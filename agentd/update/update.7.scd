@@ -69,6 +69,18 @@ What a script or an operator may notice after an update from an earlier release:
 *The ledger's level rises*
 	It does so once all agents are updated, and *domus status --json* shows it as _level_. Older agents cannot take part from then on. Compare the level with "at least", not with "equal".
 
+*The cluster keeps its timings*
+	They are now called the profile _fast_, in which a network outage of a second or two can power off or reset a healthy host. When all hosts are updated, run *domus cluster timing steady*; see *domus-timing*(7). *domus setup* chooses steady for new clusters, and *--timing fast* gives the old result.
+
+*An untested watchdog counts twice*
+	Recovery by the guard takes one watchdog timeout longer until you have run *domus guard test* _NODE_, which *domus setup* now lists as left to do.
+
+*domus-guardd arms fewer hosts*
+	It refuses a host on which a freeze could only end in a reset, such as one with kernel.yama.ptrace\_scope=3. An armed host cannot be suspended. Check *domus guard status* after the first host's update.
+
+*Advice is a note*
+	*domus check* no longer warns of a ring with one link or a passive link mode, a long token timeout, a missing *cancel\_token\_hold\_on\_retransmit*, a long wait of the guard, or a pair with fence devices. These are notes or gone, and leave the exit status 0. It warns of a guest that runs without image locks.
+
 *A pool's directory holds a mark*
 	The first release had no file _.domus-pool_. Let scripts that list or clean the directory skip it, and do not copy it into another pool.
 

@@ -69,7 +69,7 @@ check-slow:
 	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider $(SIDE_BY_SIDE) \
 		--basetemp=$(abspath $(B))/pytest-slow $(if $K,-k "$K") $(wildcard tests/lab/slow_*.py)
 
-#	make torture [ROUNDS=200] [SEED=1]	five guarded nodes under random trouble
+#	make torture [ROUNDS=200] [SEED=1] [PROFILE=fast|steady]	five guarded nodes under random trouble
 .PHONY: torture
 torture:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)

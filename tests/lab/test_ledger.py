@@ -31,7 +31,7 @@ def test_check(cluster: Cluster) -> None:
     status, said = check(one)
     assert status in (WARNINGS, ERRORS)     # the lab's own folder may be in memory
     assert "neither encrypted nor authenticated" in said["warning", "corosync"]
-    assert "one link only" in said["warning", "corosync"]
+    assert "one link only" in said["note", "corosync"]
     assert not [about for _, about in said if about.startswith(("node ", "pool "))], said
     cluster.ask("fence", "set", "n2", "none")
     (cluster.lab.folder / "srv/gone").mkdir()

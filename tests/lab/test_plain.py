@@ -29,6 +29,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "status": ("", set()),
     "top": ("", set()),
     "cluster update": ("--follow", set()),
+    "cluster timing": ("", set()),
     "node list": ("", set()),
     "node show": ("n1", set()),
     "guest list": ("", set()),
@@ -87,6 +88,7 @@ CHANGES = {
     *(f"guest {verb}" for verb in "fact disk nic media edit rename clone delete reboot reset".split()),
     *(f"backup {verb}" for verb in "create cancel schedule show verify restore delete".split()),    # see test_backup.py
     "guard on", "guard off",    # see guardkit.py
+    "guard test",    # see test_timing.py
     "fence add", "fence remove", "fence tune", "fence outlets",    # see test_levels.py
     "alert set", "alert remove",    # see test_alerts.py
     "apply",    # see test_site.py

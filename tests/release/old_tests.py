@@ -24,6 +24,8 @@ DIFFERENCES = SOURCE / "tests/release/differences.ini"
 MANUAL = SOURCE / "agentd/update/update.7.scd"
 # The tests run scripts from these directories, and those belong to the product.
 PRODUCT = ("agentd", "packaging", "resource-agents")
+# These and lab_board.so know domus-guardd from inside. An older board would let it reach this machine's sleep switch.
+BOARD = ("labboard.py", "guardkit.py")
 # The caller's ssh may know real hosts by the names of the lab's nodes. The first release's lab did not prevent that.
 NO_SSH = {"DOMUS_SSH": "", "DOMUS_HOST": ""}
 Differences = Mapping[str, Mapping[str, str]]
@@ -41,9 +43,10 @@ def prepare(release: str, build: Path) -> Path:
     tree = build / "old-tests" / release
     shutil.rmtree(tree, ignore_errors=True)
     history.unpack(release, tree)
-    shutil.copytree(build / "bin", tree / "build/bin", ignore=shutil.ignore_patterns("lab_*", "fence_lab"))
-    own = ["lab_node", "fence_lab", *(["lab_board.so"] if (tree / "tests/lab/lab_board.c").exists() else [])]
-    subprocess.run(["make", "-s", "BUILD=build", *(f"build/bin/{name}" for name in own)], cwd=tree, check=True)
+    shutil.copytree(build / "bin", tree / "build/bin", ignore=shutil.ignore_patterns("lab_node", "fence_lab"))
+    subprocess.run(["make", "-s", "BUILD=build", "build/bin/lab_node", "build/bin/fence_lab"], cwd=tree, check=True)
+    for name in BOARD:
+        shutil.copy(SOURCE / "tests/lab" / name, tree / "tests/lab")
     for name in PRODUCT:
         shutil.rmtree(tree / name, ignore_errors=True)
         (tree / name).symlink_to(SOURCE / name)

@@ -29,6 +29,7 @@ PARTS = {
     "vm": ["check-vm"],
     "torture-migrate": ["torture-migrate"],
     "torture": ["torture"],
+    "torture-steady": ["torture", "PROFILE=steady", "ROUNDS=60"],
     "cases-full": ["-j1", "case-web", "case-office", "FULL=1"],
     "rpm": ["rpm"],
     "install": ["check-install"],
