@@ -117,9 +117,11 @@ static void try_next(void *ctx)
 	socklen_t len;
 
 	if (s->next == s->hosts.n) {
-		if (!s->why.code)
-			err_set(&s->why, -EINVAL, "no address of the target is known");
-		s->fn(s->ctx, -1, &s->why);
+		struct err why = s->why; /* a copy, since the callback may close the stream */
+
+		if (!why.code)
+			err_set(&why, -EINVAL, "no address of the target is known");
+		s->fn(s->ctx, -1, &why);
 		return;
 	}
 	len = stream_address(s->hosts.v[s->next++], s->port, &to);
