@@ -56,21 +56,25 @@ int login_set_user(struct login *l, const char *name, struct err *ret_err)
 	return 0;
 }
 
-/* libcrypt is loaded only here, since each linked library slows each start of domus. NULL: failed. */
-static const char *hash_password(const char *word)
+/*
+ * libcrypt is loaded only here, since each linked library slows each start of domus. ASan's
+ * wrapper of crypt() crashes with a library that is loaded late. NULL: failed.
+ */
+static const char *hash_password(const char *word, struct crypt_data *room)
 {
 	void *library = dlopen("libcrypt.so.1", RTLD_NOW);
 	__typeof__(crypt_gensalt) *make_salt = library ? dlsym(library, "crypt_gensalt") : NULL;
-	__typeof__(crypt) *make_hash = library ? dlsym(library, "crypt") : NULL;
+	__typeof__(crypt_rn) *make_hash = library ? dlsym(library, "crypt_rn") : NULL;
 	const char *salt = make_salt ? make_salt("$6$", ROUNDS, NULL, 0) : NULL;
 
-	return salt && make_hash ? make_hash(word, salt) : NULL;
+	return salt && make_hash ? make_hash(word, salt, room, sizeof(*room)) : NULL;
 }
 
 int login_set_password(struct login *l, const char *file, struct err *ret_err)
 {
 	size_t len = strcspn(file, "\n");
 	_cleanup_(mem_freep) char *word = mem_strndup(file, len);
+	struct crypt_data room = { 0 };
 	const char *hash = word;
 
 	if (!len || file[len + strspn(file + len, "\n")])
@@ -79,7 +83,7 @@ int login_set_password(struct login *l, const char *file, struct err *ret_err)
 	if (saved_bad_line(file))
 		return err_set(ret_err, -EINVAL, "it is not UTF-8: save the file as UTF-8");
 	if (!matches(word, "^\\$(1|2[aby]|5|6|y)\\$[./A-Za-z0-9=$]+\\$[./A-Za-z0-9]{22,}$"))
-		hash = hash_password(word);
+		hash = hash_password(word, &room);
 	if (!hash || *hash != '$' || STRCPY(l->hash, hash) < 0)
 		return err_set(
 			ret_err, -EINVAL,

@@ -45,7 +45,9 @@ static void test_passwords_and_names(void **state)
 
 	(void)state;
 	assert_int_equal(login_set_password(&l, "$6$ is mine\n\n", NULL), 0);
-	assert_string_equal(crypt("$6$ is mine", l.hash), l.hash);
+	assert_string_equal(crypt_rn("$6$ is mine", l.hash, &(struct crypt_data){ 0 },
+				     sizeof(struct crypt_data)),
+			    l.hash);
 	assert_int_equal(login_set_password(&again, l.hash, NULL), 0);
 	assert_string_equal(again.hash, l.hash);
 	assert_int_equal(login_set_password(&l, "a\nb\n", NULL), -EINVAL);
