@@ -10,7 +10,7 @@ hypervisor.units := spec qmp accel qemu_argv qemu_record tcp_left qemu_proc qemu
 MANUALS += hypervisor/hypervisor.7.scd
 hypervisor.adapters += qemu_keep.c qemu_visit.c qemu_ping.c qemu_usage.c
 hypervisor.units += keys
-hypervisor.adapters += qemu_change.c qemu_wire.c qemu_state.c qemu_offers.c
+hypervisor.adapters += qemu_change.c qemu_wire.c qemu_state.c qemu_offers.c qemu_relock.c
 hypervisor.units += machines qemu_ladder
 MANUALS += hypervisor/guest.5.scd
 

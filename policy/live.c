@@ -108,6 +108,22 @@ static bool differs(const struct ends *e, const char *kind, struct live_verdict 
 	return *v->needs && *v->has && strcmp(v->needs, v->has) != 0;
 }
 
+/* Versions are numbers without leading zeros, and dots between them. */
+static bool is_older(const char *a, const char *b)
+{
+	while (*a && *b) {
+		size_t len_a = strcspn(a, "."), len_b = strcspn(b, ".");
+
+		if (len_a != len_b)
+			return len_a < len_b;
+		if (memcmp(a, b, len_a) != 0)
+			return memcmp(a, b, len_a) < 0;
+		a += len_a + (a[len_a] == '.');
+		b += len_b + (b[len_b] == '.');
+	}
+	return *b != '\0';
+}
+
 static enum live_fault compare(const struct ends *e, struct live_verdict *v)
 {
 	if (differs(e, "accel:", v))
@@ -116,7 +132,7 @@ static enum live_fault compare(const struct ends *e, struct live_verdict *v)
 		return LIVE_VENDOR;
 	v->needs = e->hypervisor;
 	v->has = offer_value(e->to, "qemu:");
-	if (*v->has && strverscmp(v->has, v->needs) < 0)
+	if (*v->has && is_older(v->has, v->needs))
 		return LIVE_HYPERVISOR;
 	v->needs = missing_feature(e);
 	v->has = "";

@@ -88,6 +88,7 @@ CHANGES = {
     *(f"guest {verb}" for verb in "fact disk nic media edit rename clone delete reboot reset".split()),
     *(f"backup {verb}" for verb in "create cancel schedule show verify restore delete".split()),    # see test_backup.py
     "guard on", "guard off",    # see guardkit.py
+    "pool accept",    # see test_storage.py
     "guard test",    # see test_timing.py
     "fence add", "fence remove", "fence tune", "fence outlets",    # see test_levels.py
     "alert set", "alert remove",    # see test_alerts.py
