@@ -5,6 +5,9 @@
 #include "base/mem.h"
 
 #include <osinfo/osinfo.h>
+#ifdef __SANITIZE_ADDRESS__
+#include <sanitizer/lsan_interface.h>
+#endif
 #include <stdbool.h>
 #include <string.h>
 
@@ -16,6 +19,18 @@ struct systems {
 	GList *all;
 };
 
+/* libosinfo's loader leaks a few bytes, which LeakSanitizer must not take for ours. */
+static void load_database(OsinfoLoader *loader, GError **ret_error)
+{
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_disable();
+#endif
+	osinfo_loader_process_default_path(loader, ret_error);
+#ifdef __SANITIZE_ADDRESS__
+	__lsan_enable();
+#endif
+}
+
 struct systems *systems_load(struct err *ret_err)
 {
 	struct systems *s = mem_new(struct systems);
@@ -23,7 +38,7 @@ struct systems *systems_load(struct err *ret_err)
 	g_autoptr(GError) error = NULL;
 
 	s->loader = osinfo_loader_new();
-	osinfo_loader_process_default_path(s->loader, &error);
+	load_database(s->loader, &error);
 	s->db = osinfo_loader_get_db(s->loader);
 	list = osinfo_db_get_os_list(s->db);
 	s->all = osinfo_list_get_elements(OSINFO_LIST(list));
