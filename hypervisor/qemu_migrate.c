@@ -65,6 +65,8 @@ static void follow_rest(struct domain *d)
 	struct qemu_send *s = &d->send;
 	uint64_t rest = d->info.remaining_bytes;
 
+	if (!rest) /* QEMU is still setting up; no later pass could begin with less */
+		return;
 	if (s->pass_begins) {
 		s->pass_counts = rest < s->least_start;
 		s->least_start = s->pass_counts ? rest : s->least_start;
