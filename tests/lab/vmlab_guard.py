@@ -108,6 +108,6 @@ def test_a_host_that_forbids_ptrace_is_not_armed(node):
 
 def test_the_agent_stays_in_memory(node):
     boot(node)
-    agent = node.start("exec /opt/domus-agentd --accel tcg </dev/null >>/run/agent.log 2>&1")
+    agent = node.start("exec /opt/domus-agentd --accel tcg --state-dir /run/state </dev/null >>/run/agent.log 2>&1")
     wait_for(lambda: node.sh(f"cat /proc/{agent}/oom_score_adj").strip() == "-1000", 60, "the OOM killer may take the agent")
     assert int(node.sh(f"awk '/VmLck/ {{ print $2 }}' /proc/{agent}/status")) > 0
