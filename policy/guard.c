@@ -126,7 +126,7 @@ bool guard_left_frozen(const struct model *m, const struct guest *g)
 
 bool guard_lacks_locks(const struct guest *g)
 {
-	return g->owner.node && g->unlocked == g->owner.epoch;
+	return g->owner.node && g->unlocked && g->unlocked == g->owner.epoch;
 }
 
 int guard_check_profile(const struct model *m, enum profile profile, struct err *ret_err)
