@@ -351,7 +351,7 @@ def test_a_mistyped_pool(cluster: Cluster) -> None:
     (folder / "typo").mkdir()
     cluster.ask("pool", "create", "typo", "/srv/typo")
     wait_for((folder / "typo/.domus-pool").exists, 10, "its folder is not marked", 0.05)
-    shutil.rmtree(folder / "typo")
+    (folder / "typo").rename(folder / "typo-gone")      # in one step: other nodes may be writing their marks
     assert "the folder is not there" in refusal(lambda: cluster.ask("volume", "create", "typo/v", "64K")).text
     full = refusal(lambda: cluster.ask("pool", "delete", "typo"))
     assert (full.status, "volume typo/v is in it" in full.text) == (REFUSED, True)

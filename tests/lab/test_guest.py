@@ -100,7 +100,7 @@ def test_start_and_stop(cluster: Cluster) -> None:
     cluster.ask("guest", "start", "web1")
     assert cluster.processes() == {"n2": [pid]}
     assert cluster.guest()["volumes"][0]["access"] == "private"
-    told = cluster.page(page="/count").count
+    told = get_page(cluster.lab, guest_address(cluster.numbers["web1"]), "/count", limit_ms=40000).count    # exactly one request
     assert read_counter(cluster.disk()) >= told == first.count + 1
     mark = cluster.mark()
     cluster.ask("guest", "stop", "web1")
