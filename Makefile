@@ -192,8 +192,8 @@ golden: $(TESTS)
 
 check-unit: unit
 
-# Lab tests wait more than they compute. Those of one file share their lab, so they stay together.
-LABS ?= 2
+# LABS=2 runs two labs at a time. The tests of one file share their lab, so they stay together.
+LABS ?= 1
 SIDE_BY_SIDE = $(if $(filter-out 1,$(LABS)),-n $(LABS) --dist loadfile)
 
 # LAB=main: those that tests/lab/main names; LAB=rest: all others.
