@@ -144,7 +144,7 @@ def false_alarms(lab: Lab, seconds: int, yielding: bool) -> None:
 
 
 def main() -> None:
-    """The logs of the last lab stay in BUILD/lab."""
+    """After a failure the lab's state is saved."""
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--only", choices=("outages", "steady", "times", "alarms"))
     parser.add_argument("--seconds", type=int, default=3600, help="of the wait for false alarms")
@@ -165,7 +165,7 @@ def main() -> None:
         if args.only in (None, "alarms"):
             false_alarms(lab, args.seconds, args.yielding)
     finally:
-        lab.down(keep_logs=True)
+        lab.down(keep_logs=sys.exc_info()[0] is not None)
 
 
 if __name__ == "__main__":
