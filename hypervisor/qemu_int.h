@@ -378,6 +378,8 @@ qmp_done_fn qemu_way_must; /* keeps the first error there */
 /* qemu_ladder.c: another pass over the memory begins. */
 void qemu_ladder_progress(struct domain *d, uint64_t covered_bytes);
 void qemu_ladder_pass(struct domain *d);
+/* Takes note of info.remaining_bytes. True if the migration has come closer to its end, which extends its deadline. */
+bool qemu_ladder_advance(struct domain *d);
 
 /* qemu_carry.c */
 unsigned qemu_carry_count(const struct domain *d);

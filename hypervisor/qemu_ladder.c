@@ -75,3 +75,27 @@ void qemu_ladder_pass(struct domain *d)
 			       "max-cpu-throttle", 99, "cpu-throttle-increment", 25);
 	}
 }
+
+/*
+ * The rest shrinks when a pass over memory begins with less than each one before it, and for as long as it goes on. A guest that writes as
+ * fast as we send begins each pass with as much as the last one: then the deadline runs.
+ */
+bool qemu_ladder_advance(struct domain *d)
+{
+	struct qemu_send *s = &d->send;
+	uint64_t rest = d->info.remaining_bytes;
+
+	if (!rest) /* QEMU is still setting up; no later pass could begin with less */
+		return false;
+	if (s->pass_begins) {
+		s->pass_counts = rest < s->least_start;
+		s->least_start = s->pass_counts ? rest : s->least_start;
+		s->least = UINT64_MAX;
+		s->pass_begins = false;
+	}
+	if (!s->pass_counts || rest >= s->least)
+		return false;
+	s->least = rest;
+	d->info.strides++;
+	return true;
+}

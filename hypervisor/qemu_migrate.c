@@ -56,28 +56,10 @@ static void read_progress(struct domain *d, const struct json_t *data)
 
 static void deadline_over(void *ctx);
 
-/*
- * The rest shrinks when a pass over memory begins with less than each one before it, and for as long as it goes on. A guest that writes as
- * fast as we send begins each pass with as much as the last one: then the deadline runs.
- */
 static void follow_rest(struct domain *d)
 {
-	struct qemu_send *s = &d->send;
-	uint64_t rest = d->info.remaining_bytes;
-
-	if (!rest) /* QEMU is still setting up; no later pass could begin with less */
-		return;
-	if (s->pass_begins) {
-		s->pass_counts = rest < s->least_start;
-		s->least_start = s->pass_counts ? rest : s->least_start;
-		s->least = UINT64_MAX;
-		s->pass_begins = false;
-	}
-	if (!s->pass_counts || rest >= s->least)
-		return;
-	s->least = rest;
-	d->info.strides++;
-	env_timer(&d->q->env, &s->deadline, s->deadline_us, deadline_over, d);
+	if (qemu_ladder_advance(d))
+		env_timer(&d->q->env, &d->send.deadline, d->send.deadline_us, deadline_over, d);
 }
 
 static void poll_progress(void *ctx);

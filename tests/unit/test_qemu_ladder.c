@@ -48,11 +48,36 @@ static void test_without_the_brake(void **state)
 	assert_int_equal(d.send.passes, 2);
 }
 
+static bool advances(struct domain *d, uint64_t rest_mib, bool new_pass)
+{
+	d->info.remaining_bytes = rest_mib * MIB;
+	d->send.pass_begins |= new_pass;
+	return qemu_ladder_advance(d);
+}
+
+/* QEMU reports a rest of 0 until it has set the migration up. */
+static void test_progress_after_a_slow_setup(void **state)
+{
+	struct domain d = { .send.least_start = UINT64_MAX };
+
+	(void)state;
+	assert_false(advances(&d, 0, true));
+	assert_true(advances(&d, 900, false));
+	assert_true(advances(&d, 100, false));
+	assert_false(advances(&d, 100, false));
+	assert_true(advances(&d, 800, true));
+
+	/* A pass that begins with as much as the last one is no progress, however far it comes. */
+	assert_false(advances(&d, 800, true));
+	assert_false(advances(&d, 10, false));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_one_long_pass),
 		cmocka_unit_test(test_without_the_brake),
+		cmocka_unit_test(test_progress_after_a_slow_setup),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
