@@ -9,3 +9,5 @@ ctl.units := dispatch check api_ledger api_agree api_refuse ipc
 test_ipc.may := client
 ctl.units += api_lookup
 ctl.units += meter pool_route
+ctl.units += definitions
+test_definitions.may := arena
