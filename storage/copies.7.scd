@@ -51,7 +51,7 @@ Both holders lose their power
 	guests, and DRBD repairs that only when the copies meet.
 
 A holder is rebooted on purpose
-	The other holder's guests wait for their disks for about six seconds, as after a loss.
+	It cuts its links once its agent has stopped, so the other holder's guests wait only for the ledger's record.
 
 The good copy is lost for ever
 	No command makes a stale copy good. Its logical volume begins with the guest's disk as it was, or with a mixture of old and
@@ -72,7 +72,10 @@ _drbdLABEL+VOLUME_. If guests use LVM, put *"r|/dev/drbd.\*|"* into the _global_
 DRBD uses one link of corosync: that in which the pool's first node has its lowest address. The holders know each other by a secret, which
 the ledger carries as it does the passwords of fence devices. *The data is not encrypted.*
 
-A resynchronisation takes up to 400 MiB/s of that link for each volume. *domus node set n2 drbd_resync_mib=30* limits each copy that n2 receives to 30 MiB/s, at once. Set
+*domus node set n1 drbd_address=10.0.6.1* gives DRBD a network of its own, as soon as both holders have such an address. The guests go on while the links
+move; one copy is stale for a moment. After a wrong address it stays stale until the address is corrected or removed (*drbd_address=*).
+
+A resynchronisation takes up to 400 MiB/s of the link for each volume. *domus node set n2 drbd_resync_mib=30* limits each copy that n2 receives to 30 MiB/s, at once. Set
 it on both holders if the ring has only this link.
 
 # LIMITS

@@ -35,13 +35,27 @@ static void warn_of_sizes(struct cli *cli, const char *what, const json_t *facts
 				  strcmp(what, "node") ? "for that see: domus guest set --help" : "for that see overcommit in domus-rules(5)");
 }
 
+static bool is_bad_address(const char *text)
+{
+	struct in6_addr bytes;
+
+	return *text && inet_pton(AF_INET, text, &bytes) != 1 && inet_pton(AF_INET6, text, &bytes) != 1;
+}
+
+static void warn_of_drbd(struct cli *cli, json_t *facts)
+{
+	const char *address = cli_str(facts, "drbd_address");
+
+	if (is_bad_address(address))
+		cli_error(cli, 0, "%s is no IP address, so DRBD stays on the ring's link", address);
+}
+
 static void warn_of_migration(struct cli *cli, json_t *facts)
 {
 	const char *name, *address = cli_str(facts, "migration_address");
-	struct in6_addr bytes;
 	json_t *value;
 
-	if (*address && inet_pton(AF_INET, address, &bytes) != 1 && inet_pton(AF_INET6, address, &bytes) != 1)
+	if (is_bad_address(address))
 		cli_error(cli, 0, "%s is no IP address, so migrations to %s will fail", address, cli->args[0]);
 	json_object_foreach(facts, name, value)
 		if (*cli_str(facts, name) && strstr(name, "migrat") && strcmp(name, "migration_address") && strcmp(name, "migration_plain"))
@@ -66,8 +80,10 @@ int facts_set(struct cli *cli, const char *what)
 	ret = cli_order(cli, METHOD_FACTS_SET, json_pack("{s:s, s:O}", what, cli->args[0], "facts", facts), done);
 	if (ret == 0 && (!strcmp(what, "node") || strcmp(cli->verb->name, "set")))	/* guest set has a warning of its own */
 		warn_of_sizes(cli, what, facts);
-	if (ret == 0 && !strcmp(what, "node"))
+	if (ret == 0 && !strcmp(what, "node")) {
 		warn_of_migration(cli, facts);
+		warn_of_drbd(cli, facts);
+	}
 	json_decref(facts);
 	return ret;
 }

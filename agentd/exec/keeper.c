@@ -7,6 +7,7 @@
 #include "policy/copies.h"
 #include "storage/drbd.h"
 
+#include <arpa/inet.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +21,8 @@
 struct kept {
 	struct exec *x;
 	bool tending, reporting;
+	bool was_tended;           /* by this agent */
+	struct storage_link named; /* the addresses that facts named then; no secret */
 	struct mono tend_next;
 	unsigned failures;          /* of tending, in a row */
 	uint32_t resync_mib;        /* that it was last tended with while connected */
@@ -57,8 +60,34 @@ struct storage_copy keeper_copy(const struct exec *x, const struct volume *v)
 	return copy;
 }
 
+static const char *drbd_address(const struct exec *x, uint32_t node)
+{
+	const struct node *n = model_node(x->conf.model, node);
+	const struct fact *f = n ? fact_find(&n->facts, "drbd_address") : NULL;
+	struct in6_addr bytes;
+
+	if (!f ||
+	    (inet_pton(AF_INET, f->text, &bytes) != 1 && inet_pton(AF_INET6, f->text, &bytes) != 1))
+		return NULL;
+	return f->text;
+}
+
+/* Empty unless both holders have an address, so that one ledger entry moves both ends. */
+static struct storage_link named_link(const struct exec *x, const struct pool *p)
+{
+	const char *own = drbd_address(x, x->node);
+	const char *peer = drbd_address(x, copies_peer(p, x->node));
+	struct storage_link link = { 0 };
+
+	if (own && peer) {
+		STRCPY(link.own, own);
+		STRCPY(link.peer, peer);
+	}
+	return link;
+}
+
 /* Both nodes must choose the same link of the ring, whichever links work now. */
-static void choose_link(const struct exec *x, const struct pool *p, struct storage_link *link)
+static void choose_ring_link(const struct exec *x, const struct pool *p, struct storage_link *link)
 {
 	struct hosts own, peer;
 	const struct hosts *first = x->node == p->holders.first ? &own : &peer;
@@ -91,6 +120,15 @@ static bool needs_tending(const struct drbd_state *s, bool stale)
 	       (stale && (s->own == DRBD_FAILED || (!s->connected && (s->primary || s->held))));
 }
 
+/* If the facts changed while no agent ran here, the peer has left the old addresses. */
+static bool needs_other_link(const struct kept *k, const struct pool *p, const struct drbd_state *s)
+{
+	const struct storage_link named = named_link(k->x, p);
+
+	return strcmp(named.own, k->named.own) != 0 || strcmp(named.peer, k->named.peer) != 0 ||
+	       (!k->was_tended && !s->connected);
+}
+
 static void tend(struct kept *k, const struct pool *p, const struct volume *v,
 		 const struct drbd_state *s)
 {
@@ -102,7 +140,10 @@ static void tend(struct kept *k, const struct pool *p, const struct volume *v,
 	w.copy = keeper_copy(k->x, v);
 	if (s->connected)
 		k->resync_mib = w.copy.resync_mib;
-	choose_link(k->x, p, &w.link);
+	k->was_tended = true;
+	w.link = k->named = named_link(k->x, p);
+	if (!w.link.own[0])
+		choose_ring_link(k->x, p, &w.link);
 	snprintf(w.link.secret, sizeof(w.link.secret), "%s%" PRIu64, p->holders.secret,
 		 v->copies.made);
 	k->tending = storage_work(k->x->conf.storage, v->pool, &w, NULL, tended, k, NULL) == 0;
@@ -191,7 +232,7 @@ static void keep(struct exec *x, const struct volume *v, const char *devices)
 	unmark_if_equal(v->copies.port, &s);
 	if (!k->reporting)
 		report(k, v, copies_peer(p, x->node), &s);
-	if (needs_tending(&s, v->copies.stale == x->node) ||
+	if (needs_tending(&s, v->copies.stale == x->node) || needs_other_link(k, p, &s) ||
 	    (s.connected && k->resync_mib != resync_mib(x)))
 		tend(k, p, v, &s);
 }

@@ -108,7 +108,7 @@ const char drbd_script_tend[] = HEAD ATTACH DRAFT
 	"	attach \"$disk\" resource-and-stonith\n"
 	"fi\n"
 	"if is ro:Primary; then copy=good; fi\n"
-	"if is cs:StandAlone; then \"$helper\" connect $resource $port \"$8\" \"$9\" $copy; fi\n"
+	"\"$helper\" connect $resource $port \"$8\" \"$9\" $copy\n"
 	"if is 'cs:(Connected|Sync).*ds:(UpToDate|Inconsistent)/'; then\n"
 	"	drbdsetup disk-options $port --c-max-rate=${rate}M\n"
 	"fi\n";

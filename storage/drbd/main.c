@@ -2,6 +2,7 @@
  * domus-drbd: the program that the kernel's DRBD calls, and by which the agent connects a device.
  *
  *	domus-drbd connect RESOURCE PORT OWN PEER good|stale	with the secret on standard input
+ *	domus-drbd leave					at a shutdown, after the agent
  *	domus-drbd EVENT RESOURCE|minor-NUMBER			from the kernel
  */
 #include "drbd_link.h"
@@ -30,6 +31,26 @@ static int run_connect(char **words)
 	return 1;
 }
 
+/* Otherwise the network goes first, and the peers' guests wait for DRBD's timeout. A device that is
+ * in use keeps its link: no agent would answer its plea. */
+static int run_leave(void)
+{
+	_cleanup_(buf_free) struct buf devices = { 0 };
+	int status = 0;
+
+	drbd_read(&devices);
+	for (uint32_t port = COPIES_FIRST_PORT; port < COPIES_FIRST_PORT + COPIES_MAX; port++) {
+		const struct drbd_state s = drbd_state_in(buf_cstr(&devices), port);
+		struct err err;
+
+		if (s.seeks && !s.primary && drbd_link_cut(port, &err) < 0) {
+			fprintf(stderr, "drbd%u: %s\n", port, err.text);
+			status = 1;
+		}
+	}
+	return status;
+}
+
 static bool is_ours(const char *name, uint32_t *ret_port)
 {
 	return (sscanf(name, "domus%9u", ret_port) == 1 ||
@@ -43,6 +64,8 @@ int main(int argc, char **argv)
 
 	if (argc == 7 && !strcmp(argv[1], "connect"))
 		return run_connect(argv + 2);
+	if (argc == 2 && !strcmp(argv[1], "leave"))
+		return run_leave();
 	if (argc != 3) {
 		fputs("domus-drbd: only domus-agentd and the kernel run this program: see "
 		      "domus-copies(7)\n",

@@ -34,12 +34,18 @@ echo '{"name": "web1", "memory_mib": 64, "vnc": false, "disks": [{"pool": "fast"
 
 
 @pytest.fixture(scope="module")
-def cluster(machines: list[Machine]) -> list[Machine]:
+def holders(machines: list[Machine]) -> list[Machine]:
+    """A cluster with the replicated pool fast."""
+    return copieskit.form(machines)
+
+
+@pytest.fixture(scope="module")
+def cluster(holders: list[Machine]) -> list[Machine]:
     """The guest web1 runs with a replicated volume."""
-    copieskit.form(machines)[0].sh(GUEST, 2 * WAIT_S)
-    wait_good(machines[0], "web1")
-    domus(machines[0], "guest start web1")
-    return machines
+    holders[0].sh(GUEST, 2 * WAIT_S)
+    wait_good(holders[0], "web1")
+    domus(holders[0], "guest start web1")
+    return holders
 
 
 def roles(cluster: list[Machine]) -> list[Machine]:
@@ -112,9 +118,9 @@ def cut(machine: Machine, verb: str) -> None:
     machine.sh(f"set -e; for end in sport dport; do ip rule {verb} to {address(3 - machine.number)} ipproto 6 $end {number} blackhole; done; ip route flush cache")
 
 
-def test_import_clone_delete(cluster: list[Machine]) -> None:
-    """An image reaches both nodes. A deletion and a failed creation leave nothing on either."""
-    first, second = cluster
+def test_import_clone_delete(holders: list[Machine]) -> None:
+    """An image reaches both nodes. A deletion and a failed creation leave nothing on either. It runs before web1 exists."""
+    first, second = holders
     wanted = second.sh("head -c 2M /dev/urandom >/run/i.raw && md5sum </run/i.raw")
     domus(second, "image import /run/i.raw fast/one")
     wait_good(first, "one")
@@ -129,8 +135,8 @@ def test_import_clone_delete(cluster: list[Machine]) -> None:
     assert "cannot be resized" in first.run("/opt/domus volume resize fast/two 4M").err
     for volume in ("two", "huge"):
         domus(first, f"volume delete fast/{volume}")
-    for machine in cluster:
-        assert machine.sh("lvs vg0 | grep -c drbd; grep -c cs: /proc/drbd").split() == ["1", "1"]
+    for machine in holders:
+        assert machine.run("lvs vg0 | grep -c drbd; grep -c cs: /proc/drbd").out.split() == ["0", "0"]
 
 
 def test_migration(cluster: list[Machine]) -> None:
@@ -223,6 +229,42 @@ def test_resynchronisation_rate(cluster: list[Machine]) -> None:
     first = cluster[0]
     domus(first, f"node set {first.name} drbd_resync_mib=30")
     succeeds(first, f"drbdsetup show domus{port(first, 'web1')} | grep -q 'c-max-rate.*30720k'")
+
+
+def test_a_network_of_its_own(cluster: list[Machine]) -> None:
+    """The link moves under the running guest when both holders have an address, and back when one has none."""
+    owner, other = roles(cluster)
+    tally = Tally(owner)
+    show = f"drbdsetup show domus{port(owner, 'web1')}"
+    for machine in cluster:
+        machine.sh(f"ip addr add 10.99.0.{machine.number}/24 dev $(basename /sys/class/net/e*)")
+        domus(machine, f"node set {machine.name} drbd_address=10.99.0.{machine.number}")
+    for machine in cluster:
+        succeeds(machine, f"{show} | grep -q 'address.* 10.99.0.{machine.number}:'")
+    check_equal(cluster)
+    domus(owner, f"node set {other.name} drbd_address=")
+    for machine in cluster:
+        succeeds(machine, f"{show} | grep -q 'address.* {address(machine.number)}:'")
+    check_equal(cluster)
+    check_ran_on(tally)
+
+
+def test_a_holder_leaves_at_its_shutdown(cluster: list[Machine]) -> None:
+    """The owner needs no timeout to notice, and still writes nothing without the ledger. A device in use keeps its link."""
+    owner, other = roles(cluster)
+    tally = Tally(owner)
+    for machine in cluster:
+        machine.sh("pkill -9 domus-agentd; dmesg -C")
+    owner.sh("/opt/domus-drbd leave && grep -q cs:Connected /proc/drbd")
+    other.sh("/opt/domus-drbd leave && grep -q cs:StandAlone /proc/drbd")
+    succeeds(owner, "ls /run/domus-drbd/plea-*")
+    assert not re.search("did not arrive in time|Timeout", owner.sh("dmesg"))
+    held = tally.seen()
+    keeps(lambda: tally.seen() == held, "the guest writes on", 2)
+    for machine in cluster:
+        start_agent(machine)
+    check_ran_on(tally)
+    check_equal(cluster)
 
 
 def test_owner_is_lost_during_writes(cluster: list[Machine]) -> None:
