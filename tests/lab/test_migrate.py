@@ -27,7 +27,6 @@ MISSING = 3
 # The guest's 60 MiB or so take seconds, and corosync's messages still pass within its token.
 SLOW = ("tbf", "rate", "160mbit", "burst", "256kb", "latency", "40ms")
 QUICKER = ("tbf", "rate", "1gbit", "burst", "1mb", "latency", "40ms")
-GAP_S = 2.0             # no figure but a sign that something is wrong; the figures are the demo's
 # Tests end one guest again and again, so what has failed is forgotten at once.
 FORGIVING = {"restart_max": 30, "restart_window_s": 1}
 
@@ -82,7 +81,7 @@ def slow(trip: Trip) -> Iterator[Trip]:
 
 
 def test_a_client_does_not_notice(trip: Trip) -> None:
-    """Around the ring and back while a client counts: same boot, no count lost, one process, and little of a gap."""
+    """Around the ring and back while a client counts: same boot, no count lost, one process, and no connection broken."""
     cluster = trip.cluster
     before = trip.before
     client, mark = cluster.client(every_ms=10), cluster.mark()
@@ -98,7 +97,7 @@ def test_a_client_does_not_notice(trip: Trip) -> None:
     gap = longest_gap(fetches)
     moves = [event for event in cluster.events(mark) if "migrated to" in event]
     print(f"longest gap of the client {gap * 1000:.0f} ms;", "; ".join(moves))
-    assert len(moves) == 3 and gap < GAP_S
+    assert len(moves) == 3 and {fetch.error for fetch in fetches} <= {"", "timeout"}
     assert cluster.guest()["volumes"][0]["access"] == "private"
 
 

@@ -142,10 +142,16 @@ def usage(site: Cluster, *words: str) -> dict:
     return {guest["name"]: guest["usage"] for guest in (answer["guests"] if "status" in words else answer)}
 
 
+def top_writes_nothing(site: Cluster) -> bool:
+    """It may be False by chance: a pool's free space is reported whenever other programs change it."""
+    index = site.settle()["applied"]
+    usage(site, "top")
+    return site.settle()["applied"] == index
+
+
 def test_top_shows_all_nodes(site: Cluster) -> None:
     site.run("web1", on="n3")
     client = site.client("web1")
-    index = site.settle()["applied"]
     used = usage(site, "top")
     client.stop()
     for key in ("cpu_us", "disk_written_bytes", "net_received_bytes", "net_sent_bytes"):
@@ -154,7 +160,7 @@ def test_top_shows_all_nodes(site: Cluster) -> None:
     assert used["echo"]["disk_read_bytes"] >= 512 and used["echo"]["disk_read_bytes_per_s"] == 0
     assert all(usage(site, "status").values())
     assert [line.split()[:2] for line in run(site, "n2", "top w*").splitlines()] == [[b"GUEST", b"NODE"], [b"web1", b"n3"]]
-    assert site.settle()["applied"] == index
+    wait_for(lambda: top_writes_nothing(site), 30, "each top adds an entry to the ledger")
     assert b"has no screen" in run(site, "n3", "screenshot web1 -", status=REFUSED)
 
 
