@@ -19,6 +19,7 @@ from __future__ import annotations
 
 import argparse
 import asyncio
+import contextlib
 import itertools
 import json
 import os
@@ -35,6 +36,7 @@ from labcore import Lab, Node  # noqa: E402  (nothing may be written beside the 
 from labproc import LabError, arguments_of  # noqa: E402
 
 PERIOD_S = 0.01         # between two questions to one process
+ALONE_S = 0.1           # the same while its guest has no other process
 SILENCE_S = 0.25        # an answer older than this says nothing of the time since
 SEARCH_S = 0.3          # between searches for processes, if no socket has appeared before
 GUESTS = "run/domus/guests"
@@ -58,6 +60,8 @@ class Watched:
     answered: float = 0.0   # when the last question that got an answer was asked
     sign: float = 0.0       # the last moment that is known of
     gone: float = 0.0       # when its death was noticed
+    twins: list[Watched] = field(default_factory=list, repr=False, compare=False)       # other processes of its guest
+    alert: asyncio.Event = field(default_factory=asyncio.Event, repr=False, compare=False)      # a twin has appeared
 
     def resumed(self, when: float) -> None:
         """It runs from @when on."""
@@ -108,11 +112,14 @@ class Checker:
         self.watched: dict[tuple[int, str], Watched] = {}
         self.tasks: set[asyncio.Task] = set()
         self.failures: list[dict] = []
+        self.socket_directories: list[str] = []
 
     def find(self) -> None:
         """Begins to watch processes that are new."""
+        self.socket_directories = []
         for node in self.nodes:
             try:
+                self.socket_directories.append(f"/proc/{node.life.pid}/root/{GUESTS}")
                 pids = node.guests()
             except LabError:
                 continue        # off
@@ -125,6 +132,10 @@ class Checker:
     def begin(self, node: Node, pid: int, uuid: str, path: str) -> None:
         """Starts the watch of one process."""
         process = Watched(uuid, node.name, pid)
+        process.twins = [other for other in self.watched.values() if other.uuid == uuid and not other.gone]
+        for twin in process.twins:
+            twin.twins.append(process)
+            twin.alert.set()
         self.watched[pid, uuid] = process
         task = asyncio.create_task(self.watch(process, path))
         self.tasks.add(task)
@@ -136,6 +147,7 @@ class Checker:
             reader, writer = await asyncio.open_unix_connection(path)
         except OSError:
             del self.watched[process.pid, process.uuid]
+            process.gone = time.time()
             return
         try:
             await listen(process, reader, writer)
@@ -146,11 +158,11 @@ class Checker:
     def sockets_changed(self, seen: dict[str, int]) -> bool:
         """True when sockets have come or gone in a node since the last call; a cheap question."""
         before = dict(seen)
-        for node in self.nodes:
+        for directory in self.socket_directories:
             try:
-                seen[node.name] = os.stat(f"/proc/{node.life.pid}/root/{GUESTS}").st_mtime_ns
-            except (OSError, LabError):
-                seen[node.name] = 0
+                seen[directory] = os.stat(directory).st_mtime_ns
+            except OSError:
+                seen[directory] = 0
         return seen != before
 
     async def run(self, stop: asyncio.Event) -> None:
@@ -225,6 +237,10 @@ async def ask(writer: asyncio.StreamWriter, process: Watched) -> None:
     while True:
         asked = time.time()
         writer.write(json.dumps({"execute": "query-status", "id": asked}).encode() + b"\n")
+        process.alert.clear()
+        if all(twin.gone for twin in process.twins):
+            with contextlib.suppress(asyncio.TimeoutError):
+                await asyncio.wait_for(process.alert.wait(), ALONE_S)
         while process.answered < asked:
             await asyncio.sleep(PERIOD_S)
 

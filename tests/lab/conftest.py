@@ -28,6 +28,8 @@ LOG_LINES = 60
 REPORTS = build_folder() / "sanitizers" / str(os.getpid())
 numbers = itertools.count(1)
 os.environ.pop("DOMUS_HOST", None)      # it names a real cluster
+# Idle rings would take a fifth of the tests' CPU time. Tortures, cases, benchmarks and `domus setup` keep corosync's default.
+os.environ["LAB_RESTING_TOKEN"] = "1"
 
 
 def pytest_configure() -> None:

@@ -12,8 +12,7 @@ from vmlab_product import JOIN_S, TOKEN_MS, domus, start_agent
 
 MACHINES = {"memory_mib": 768, "lun_mib": (512, 512)}
 WAIT_S = 180
-RESTING_TOKEN = "version: 2\nseqno_unchanged_const: 3"      # an idle ring would take a third of an emulated processor
-FAIR = "\nsystem {\nsched_rr: no\n}\n"      # and on a busy host all of it
+FAIR = "\nsystem {\nsched_rr: no\n}\n"      # on a busy host the ring would take all of an emulated processor
 # The ledger gets a file system with a journal, since the nodes lose their power.
 FURNISH = """set -e
 vgcreate vg0 /dev/disk/by-id/wwn-0x5000c5000000000{lun}
@@ -38,7 +37,7 @@ def start(machine: Machine, new: bool = False) -> None:
     """Takes the other node's disk away from a machine that has booted, and starts its daemons."""
     machine.sh(f"echo 1 | tee /sys/bus/scsi/devices/*:0:0:{2 - machine.number}/delete")
     if new:
-        conf = corosync_conf("vmlab", 2, TOKEN_MS, 0).replace("version: 2", RESTING_TOKEN) + FAIR
+        conf = corosync_conf("vmlab", 2, TOKEN_MS, 0, resting=True) + FAIR
         machine.sh(FURNISH.format(lun=machine.number - 1, conf=shlex.quote(conf)))
     machine.sh(MOUNT)
     machine.start("exec corosync -f </dev/null >/run/corosync.log 2>&1")

@@ -387,7 +387,7 @@ class Lab:
         power.write_text(f"#!/bin/sh\nBUILD={shlex.quote(str(self.build))} exec {shlex.join(arguments)} \"$1\"\n")
         power.chmod(0o755)
         conf = labtext.corosync_conf(self.name, config["nodes"], config["token"], config["token_coefficient"], config["links"],
-                                     config["link_mode"])
+                                     config["link_mode"], resting=bool(os.environ.get("LAB_RESTING_TOKEN")))
         for old, new in config["conf_edits"]:
             if old not in conf:
                 raise LabError(f"corosync.conf has no {old!r}")

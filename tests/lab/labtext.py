@@ -30,8 +30,9 @@ def port(node: str, link: int) -> str:
     return f"{node}b" if link else node
 
 
-def corosync_conf(cluster: str, nodes: int, token: int, coefficient: int, links: int = 1, link_mode: str = "active") -> str:
-    """corosync.conf for all nodes of a lab."""
+def corosync_conf(cluster: str, nodes: int, token: int, coefficient: int, links: int = 1, link_mode: str = "active",
+                  resting: bool = False) -> str:
+    """corosync.conf for all nodes of a lab. With @resting an idle ring takes less CPU time."""
     quorum = ["provider: corosync_votequorum"]
     if nodes == 2:
         quorum += ["two_node: 1", "wait_for_all: 0"]
@@ -42,7 +43,7 @@ def corosync_conf(cluster: str, nodes: int, token: int, coefficient: int, links:
     return "\n".join((
         section("totem", "version: 2", f"cluster_name: {cluster}", "transport: knet", f"token: {token}",
                 f"token_coefficient: {coefficient}", "cancel_token_hold_on_retransmit: yes", "crypto_cipher: none", "crypto_hash: none",
-                *([f"link_mode: {link_mode}"] if second else [])),
+                *([f"link_mode: {link_mode}"] if second else []), *(["seqno_unchanged_const: 3"] if resting else [])),
         section("quorum", *quorum),
         section("logging", "to_logfile: yes", "logfile: /var/log/corosync/corosync.log", "to_syslog: no",
                 "to_stderr: no", "timestamp: hires"),

@@ -40,7 +40,7 @@ def start_agent(machine: Machine) -> None:
 
 def form(machines: list[Machine], guests: bool = False) -> list[Machine]:
     """Makes both nodes one cluster, with a pool fast; with @guests their processors and networks are ready for some."""
-    conf = shlex.quote(corosync_conf("vmlab", len(machines), TOKEN_MS, 0))
+    conf = shlex.quote(corosync_conf("vmlab", len(machines), TOKEN_MS, 0, resting=True))
     for machine in machines:
         if guests:
             machine.sh(BRIDGE)
