@@ -37,7 +37,8 @@ static void show_timing(struct cli *cli, const json_t *t)
 	int64_t ttl_ms = cli_int(t, "least_ttl_ms");
 
 	show_linef(cli, "profile", "%s", cli_str(t, "profile"));
-	show_linef(cli, "token", "%" PRId64 " ms, with the coefficient", cli_int(t, "token_ms"));
+	show_linef(cli, "token", "%" PRId64 " ms, with corosync's token_coefficient",
+		   cli_int(t, "token_ms"));
 	show_linef(cli, "lease", "%s%s", ttl_ms ? "at least " : "as the ring needs",
 		   ttl_ms ? timing_seconds(ttl_ms).text : "");
 	show_linef(cli, "watchdog", "%" PRId64 " s", cli_int(t, "watchdog_s"));

@@ -275,6 +275,7 @@ void corosync_map_settings(struct corosync_settings *ret)
 	read_in_force(h, s.in_force);
 	s.token_ms = read_number(h, "runtime.config.totem.token");
 	s.consensus_ms = read_number(h, "runtime.config.totem.consensus");
+	s.loaded_token_ms = read_number(h, "totem.token");
 	s.coefficient_ms = read_coefficient(h);
 	s.rests_on_retransmit = read_rests_on_retransmit(h);
 	s.qdevice_ms = read_qdevice(h);

@@ -48,6 +48,7 @@ struct corosync_settings {
 	bool votequorum;		/* it is the provider of quorum: without one a ring is never quorate */
 	uint32_t token_ms, consensus_ms;	/* in force, with the coefficient's part */
 	uint32_t coefficient_ms;
+	uint32_t loaded_token_ms;	/* as corosync.conf named it when corosync read that; 0: it did not */
 	bool rests_on_retransmit;	/* the token is held in each rotation while a message is missing */
 	uint32_t qdevice_ms;		/* that a new ring may wait for its quorum device; 0: it has none */
 	bool option[QUORUM_OPTION_MAX];	/* as corosync.conf says */

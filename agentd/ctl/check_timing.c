@@ -41,6 +41,42 @@ static void check_token(const struct check_facts *f, findings *ret)
 			    c->consensus_ms);
 }
 
+/* Two guarded nodes whose rings have different times; false if there are none. */
+static bool find_unequal(const struct model *m, const struct node *ret[static 2])
+{
+	struct map_iter it = { 0 };
+
+	ret[0] = NULL;
+	while ((ret[1] = map_next(m->nodes, &it))) {
+		if (!node_online(ret[1]) || !ret[1]->terms.ring_ms)
+			continue;
+		if (ret[0] && ret[0]->terms.ring_ms != ret[1]->terms.ring_ms)
+			return true;
+		ret[0] = ret[1];
+	}
+	return false;
+}
+
+static void check_tokens_agree(const struct check_facts *f, findings *ret)
+{
+	static const struct advice advice = {
+		SEVERITY_WARNING,
+		"the host with the shortest token loses the others first, and may fence them in "
+		"an outage that the profile should survive",
+		"run `domus cluster timing PROFILE` again, or give all hosts the same "
+		"corosync.conf and run `corosync-cfgtool -R`"
+	};
+	const struct node *pair[2];
+
+	if (f->host.conf_known && f->host.conf_token_ms != f->corosync.loaded_token_ms)
+		finding_add(ret, &advice, "corosync",
+			    "corosync.conf has another token than the running ring; this host "
+			    "would use it after a restart");
+	if (find_unequal(f->model, pair))
+		finding_add(ret, &advice, "corosync", "%s and %s run with different token timeouts",
+			    pair[0]->name, pair[1]->name);
+}
+
 static const struct advice *advice_on_profile(const struct check_facts *f)
 {
 	static const struct advice fast = {
@@ -126,6 +162,7 @@ void check_timing(const struct check_facts *f, findings *ret)
 	if (f->corosync.known && f->corosync.token_ms)
 		check_token(f, ret);
 	if (f->corosync.known && f->corosync.token_ms && f->corosync.nodes > 1) {
+		check_tokens_agree(f, ret);
 		check_outage(f, ret);
 		check_shared_network(f, ret);
 	}

@@ -40,6 +40,8 @@ struct host_facts {
 	enum host_clock clock;
 	bool kvm;			/* /dev/kvm can be opened */
 	bool tcg_chosen;		/* by --accel */
+	bool conf_known;		/* corosync.conf could be read, */
+	uint32_t conf_token_ms;		/* and names this token; 0: none */
 	unsigned lacks;			/* a bit for each enum program that is not installed */
 };
 

@@ -49,7 +49,8 @@ without fencing  = consensus + fence delay
 without a freeze = TTL - token - consensus - 0.7 s
 ```
 
-With three nodes that is 8.7 s and 32.5 s for steady, and 0.8 s each for fast. A fence device needs the majority, or half of a pair, so an outage between all of three nodes fences none.
+corosync adds its _token_coefficient_ to the token for each node beyond two; *domus setup* sets it to 100 ms. Consensus is 1.2 times that sum.
+With three nodes the outages are 8.7 s and 32.5 s for steady, and 0.8 s each for fast. A fence device needs the majority, or half of a pair, so an outage between all of three nodes fences none.
 
 A longer outage freezes the guests of guarded nodes; see *domus-guard*(7). If the storage is behind the same switch, their writes hang, and their hosts are reset. So give the ring a second link,
 and run *domus disarm* before planned work on the network.
@@ -59,7 +60,7 @@ and run *domus disarm* before planned work on the network.
 Run *domus cluster timing* _PROFILE_ as root on any node. Guests go on running. All hosts must be in the ring, and their agents must run.
 
 For steady, the cluster first commits the longer lease and watchdog timeout, and waits until each guard has them. Then it raises the token in corosync.conf on all hosts, and reloads the ring.
-A token above 3000 ms stays. For fast, the token is set first. If the command is interrupted, run it again.
+A token above 3000 ms stays. For fast, the token is set first. If the command is interrupted, run it again: until then the hosts may have different tokens, and *domus check* warns of that.
 
 *--keep-token* leaves corosync.conf alone, and then needs neither root nor all hosts. Use it where Proxmox, Pacemaker's tools or a configuration manager owns that file, and set the token there:
 after the change to steady, or before the change to fast.

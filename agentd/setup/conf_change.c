@@ -23,8 +23,9 @@ int conf_change_in(const json_t *json, struct conf_change *ret, struct err *ret_
 		.version = number_at(json, "version"),
 		.reloader = number_at(json, "reloader"),
 	};
+	bool has_token = json_is_integer(json_object_get(json, "token_ms")); /* 0 changes nothing */
 	bool fine =
-		c.node.id ? matches(CONF_NAME, c.node.name) : !c.add && !*c.node.name && c.token_ms;
+		c.node.id ? matches(CONF_NAME, c.node.name) : !c.add && !*c.node.name && has_token;
 
 	fine &= !c.token_ms || (c.token_ms >= CONF_TOKEN_MIN_MS && c.token_ms <= CONF_TOKEN_MAX_MS);
 	for (size_t i = 0; i < CONF_LINKS_MAX; i++) {

@@ -198,7 +198,7 @@ static int judge_answers(const struct group *g, struct err *ret_err)
 
 		if (!g->answers[i])
 			return err_set(ret_err, -EIO,
-				       "%s has not taken the change: its agent does not run, or is "
+				       "%s cannot take the change: its agent does not run, or is "
 				       "too old",
 				       name);
 		if (*g->answers[i])

@@ -17,6 +17,14 @@ static unsigned token_for(const struct conf *c, enum profile profile)
 	return profile == PROFILE_STEADY ? MAX(token_ms, conf_token_ms(c)) : token_ms;
 }
 
+/* An empty change shows whether each host would take one. */
+static int try_hosts(const struct conf *c, struct err *ret_err)
+{
+	json_auto_t *nothing = conf_change_out(&(struct conf_change){ .node.name = "" });
+
+	return ring_tell(c, 0, nothing, ret_err);
+}
+
 /* The hosts are told even if this file is right: an earlier run may have ended before the reload. */
 int token_follow(const char *name, bool dry_run, struct err *ret_err)
 {
@@ -40,5 +48,7 @@ int token_follow(const char *name, bool dry_run, struct err *ret_err)
 			       change.token_ms);
 	if (ring_check_complete(&c, 0, ret_err) < 0)
 		return ret_err->code;
-	return dry_run ? 0 : ring_lock(ret_err) ?: ring_change(&c, &change, ret_err);
+	if (dry_run)
+		return try_hosts(&c, ret_err);
+	return ring_lock(ret_err) ?: ring_change(&c, &change, ret_err);
 }

@@ -65,6 +65,15 @@ def test_the_profile_changes_under_a_guest_and_steady_rides_out_an_outage(empty_
 
 def test_a_change_that_cannot_reach_all_hosts_changes_nothing_and_apply_finishes_half_of_one(empty_lab):
     cluster = guarded(empty_lab, arm=False)
+    files = [node.folder / "etc/corosync.conf" for node in empty_lab.nodes]
+    before = [file.read_text() for file in files]
+    cluster.node("n3").agent("stop")
+    assert "nothing was changed: n3" in str(refusal(lambda: cluster.ask("cluster", "timing", "steady")))
+    assert [file.read_text() for file in files] == before
+    files[0].write_text(before[0].replace("token: 600", "token: 3000"))
+    assert "warning: corosync: corosync.conf has another token" in cluster.node("n1").exec("domus", "check", check=False).stdout
+    files[0].write_text(before[0])
+
     cluster.node("n3").crash()
     cluster.wait_node("n3", "lost")
     failed = refusal(lambda: cluster.ask("cluster", "timing", "steady"))
