@@ -453,6 +453,8 @@ static int wish_policy(struct cli *cli, struct wish *w)
 	struct buf text = { 0 };
 	int rc = plan_read_policy(cli, cli->args[0], w->m, cli_flag(cli, OPT_APPLY) ? POLICY_APPLIED : POLICY_PLANNED, &text);
 
+	if (rc == 0 && cli_flag(cli, OPT_APPLY) && !plan_confirm_removal(cli, w->m, &text))
+		rc = cli_error(cli, EXIT_REFUSED, "plan policy: cancelled; the rules are unchanged");
 	w->order.kind = CMD_POLICY_SET;
 	w->order.policy = buf_take(&text);
 	w->order.ok = cli_flag(cli, OPT_FORCE);

@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "base/zoneinfo.h"
+#include "policy/text.h"
 #include "text.h"
 
 #include <inttypes.h>
@@ -277,8 +278,7 @@ static size_t count_rules(const json_t *list)
 	return n;
 }
 
-/* On a terminal, asks before all rules are removed. */
-static bool confirm_removal(struct cli *cli, const struct model *m, const struct buf *text)
+bool plan_confirm_removal(struct cli *cli, const struct model *m, const struct buf *text)
 {
 	_cleanup_(problems_free) struct problems problems = { 0 };
 	struct rules *rules = NULL;
@@ -297,7 +297,7 @@ static int apply(struct cli *cli, const struct model *m, const struct buf *text,
 	int rc;
 
 	(void)stamp;
-	if (!confirm_removal(cli, m, text))
+	if (!plan_confirm_removal(cli, m, text))
 		return cli_error(cli, EXIT_REFUSED, "policy apply: cancelled; the rules are unchanged");
 	diff = plan_policy_diff(m, text);
 	rc = cli_call(cli, METHOD_POLICY_SET, set_params(cli, buf_cstr(text)), &r);
@@ -389,7 +389,7 @@ static int roll_back_to(struct cli *cli)
 	int rc = get_version(cli, &r);
 
 	if (rc == 0)
-		rc = set_policy(cli, cli_str(r.result, "text"), "the earlier rules are in force again");
+		rc = set_policy(cli, cli_str(r.result, "text"), SAY("the rules of version ", cli->args[0], " are in force again"));
 	reply_clear(&r);
 	return rc;
 }

@@ -28,5 +28,7 @@ enum policy_use {
 int plan_read_policy(struct cli *cli, const char *path, const struct model *m, enum policy_use use, struct buf *ret_text);
 /* A new object: the rules that @text would have "added" and "removed". */
 json_t *plan_policy_diff(const struct model *m, const struct buf *text);
+/* On a terminal, asks if @text would remove all rules. False: the answer was no. */
+bool plan_confirm_removal(struct cli *cli, const struct model *m, const struct buf *text);
 
 #endif

@@ -44,6 +44,9 @@ int apply_policy_set(struct model *m, const struct command *c, struct err *ret_e
 	rc = check(m, c, ret_err);
 	if (rc < 0)
 		return rc;
+	/* A job that applies one file again and again must not push the earlier versions out. */
+	if (m->level >= 9 && m->policies.n && !strcmp(m->policies.v[m->policies.n - 1].text, c->policy))
+		return 0;
 	if (m->policies.n == MODEL_POLICIES_MAX) {
 		free(m->policies.v[0].text);
 		vec_remove(&m->policies, 0);

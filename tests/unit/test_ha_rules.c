@@ -209,6 +209,19 @@ static void test_restart(void **state)
 	arena_free(a);
 }
 
+static void test_the_same_text_is_no_new_version(void **state)
+{
+	struct arena *a = arena_new(2, false);
+
+	(void)state;
+	a->m->level = 9;
+	arena_rules(a, "reserve capacity for 1 node failure");
+	for (int i = 0; i < MODEL_POLICIES_MAX; i++)
+		arena_rules(a, "");
+	assert_int_equal(a->m->policies.n, 2);
+	arena_free(a);
+}
+
 /* Room that is reserved for a loss is not given away, but by a person who insists; and rules that reserve what is not there are refused. */
 static void test_reserve(void **state)
 {
@@ -274,6 +287,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_reserve),
+		cmocka_unit_test(test_the_same_text_is_no_new_version),
 		cmocka_unit_test(test_reserve_and_apart),
 		cmocka_unit_test(test_start_elsewhere),
 		cmocka_unit_test(test_evacuate), cmocka_unit_test(test_window),	  cmocka_unit_test(test_drained_twice),
