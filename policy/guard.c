@@ -47,7 +47,8 @@ bool guard_majority_leaves(const struct model *m)
 	uint32_t leave = 0;
 
 	while ((n = map_next(m->nodes, &it)))
-		leave += node_online(n) && !n->leaving && n->terms.leaves;
+		leave +=
+			node_online(n) && !n->leaving && n->terms.leaves && !watchdog_is_in_test(n);
 	return leave && votes.left - leave < votes.needed;
 }
 

@@ -3,6 +3,7 @@
 #include "api_priv.h"
 #include "check_priv.h"
 
+#include "policy/device.h"
 #include "policy/guard.h"
 #include "policy/lookup.h"
 #include "policy/watchdog.h"
@@ -200,7 +201,7 @@ void check_guard(const struct check_facts *f, findings *ret)
 		if (!guard_proves(n) && !n->arbiter)
 			finding_add(ret, &unguarded, SAY("node ", n->name), "it is not guarded: %s",
 				    why_unguarded(f->model, n));
-		else if (guard_proves(n) && !n->terms.leaves &&
+		else if (guard_proves(n) && !n->terms.leaves && !device_proves(n) &&
 			 (!slowest || guard_wait_us(n) > guard_wait_us(slowest)))
 			slowest = n;
 	}

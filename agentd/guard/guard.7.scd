@@ -41,7 +41,7 @@ domus node activate n1
 ```
 
 domus-guardd stops feeding the watchdog, and the agent reports five times a second that the host still runs. The host is reset without a shutdown, so stop other programs on it first.
-Leave the host and its network alone until it is back: Domus cannot tell a reset button or a pulled cable from the watchdog. The guard may be on or off. *domus guard status* shows the result:
+Leave the host and its network alone until it is back: Domus cannot tell a reset button or a pulled cable from the watchdog. Ctrl-C ends only the wait, not the test. The guard may be on or off. *domus guard status* shows the result:
 
 untested
 	The wait counts twice the timeout. A test is valid for the driver that it was made with.

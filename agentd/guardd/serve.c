@@ -314,6 +314,8 @@ void serve(const struct serve_conf *conf)
 		hear_signal(&g);
 		do_round(&g);
 	}
+	g.state.unfed = (struct guard_stamp){ 0 }; /* a test begins anew with the next guardd */
+	remember(&g);
 	watchdog_set_longest(&g.watchdog);
 	if (g.watchdog.fd >= 0)
 		file_log(FMT("ends: the watchdog resets this host in %d s", g.watchdog.timeout_s));

@@ -4,6 +4,7 @@
 
 #include "policy/device.h"
 #include "policy/update.h"
+#include "policy/watchdog.h"
 
 int apply_cluster_name(struct model *m, const struct command *c, struct err *ret_err)
 {
@@ -127,6 +128,10 @@ int apply_node_drain(struct model *m, const struct command *c, struct err *ret_e
 
 int apply_node_activate(struct model *m, const struct command *c, struct err *ret_err)
 {
+	const struct node *n = model_node(m, c->node);
+
+	if (n && watchdog_is_in_test(n))
+		return err_set(ret_err, -EBUSY, "the watchdog of %s is being tested; activate the node after its boot", n->name);
 	return set_drain(m, c, false, ret_err);
 }
 

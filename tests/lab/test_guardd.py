@@ -197,6 +197,16 @@ def test_a_test_ends_the_feeding_also_for_the_next_guardd(armed):
     wait_for(armed.feeds, 5, "no feed after the test")
 
 
+def test_a_test_begins_anew_after_an_orderly_end_of_guardd(armed):
+    """That end gives the watchdog its longest timeout, which no test must measure."""
+    first = armed.order(test=7, watchdog_s=4).unfed_boot_us
+    armed.guardd.terminate()
+    armed.guardd.wait(10)
+    armed.feeds()
+    armed.start()
+    assert armed.order(test=7, watchdog_s=4).unfed_boot_us > first and armed.feeds()[-1] == "4"
+
+
 def test_a_reload_waits_for_a_longer_timeout(armed):
     armed.order(watchdog_s=10)
     armed.guardd.send_signal(signal.SIGHUP)

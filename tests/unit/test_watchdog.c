@@ -196,8 +196,19 @@ static void test_refusals(void **state)
 	assert_int_equal(APPLY(a, WATCHDOG_TEST, .node = 3), -EBUSY);
 	assert_non_null(strstr(a->err.text, "no majority"));
 	assert_int_equal(majority_without(a->m, NULL, 0).left, 2);
-	assert_int_equal(APPLY(a, NODE_ACTIVATE, .node = 1), 0);
+	assert_int_equal(APPLY(a, NODE_ACTIVATE, .node = 1), -EBUSY);
 	assert_int_equal(first(a)->state, NODE_MAINTENANCE);
+}
+
+static void test_a_tested_node_leaves_alone(void **state)
+{
+	struct arena *a = *state;
+
+	begins(a);
+	first(a)->terms.leaves = true;
+	assert_false(guard_majority_leaves(a->m));
+	model_node(a->m, 2)->terms.leaves = true;
+	assert_true(guard_majority_leaves(a->m));
 }
 
 int main(void)
@@ -211,6 +222,7 @@ int main(void)
 		TEST(test_other_ends_give_no_result),
 		TEST(test_a_host_that_was_only_cut_off_goes_on_with_its_test),
 		TEST(test_refusals),
+		TEST(test_a_tested_node_leaves_alone),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
