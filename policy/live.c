@@ -4,6 +4,7 @@
 
 #include "base/mem.h"
 #include "policy/offer.h"
+#include "policy/text.h"
 
 #include <string.h>
 
@@ -50,6 +51,38 @@ static bool adds_feature(const char *cpu, const char *name)
 		if (len == strlen(name) && is_same_name(item, name, len) &&
 		    !has_prefix(item + len, "=off"))
 			return true;
+	}
+	return false;
+}
+
+static bool offers_feature(const struct node *n, const char *name, size_t len)
+{
+	static const char kind[] = "feature:";
+	const struct offered *o;
+
+	vec_each(o, &n->offers)
+		if (has_prefix(o->word, kind) && strlen(o->word) == strlen(kind) + len &&
+		    is_same_name(o->word + strlen(kind), name, len))
+			return true;
+	return false;
+}
+
+/* Agents do not report the features vmx-NAME. */
+bool live_lacks_own_feature(const struct guest *definition, const struct node *n,
+			    char ret[static LIVE_CPU_MAX])
+{
+	char cpu[LIVE_CPU_MAX];
+
+	if (!live_own_cpu(definition, cpu) || !*offer_value(&n->offers, "vendor:"))
+		return false;
+	for (const char *name = strstr(cpu, ",+"); name; name = strstr(name, ",+")) {
+		size_t len = strcspn(name += 2, ",");
+
+		if (!has_prefix(name, "vmx-") && !offers_feature(n, name, len)) {
+			mem_strcpy(ret, LIVE_CPU_MAX, SAY("feature:", name));
+			ret[strcspn(ret, ",")] = '\0';
+			return true;
+		}
 	}
 	return false;
 }

@@ -32,5 +32,8 @@ struct line live_text(const struct live_verdict *v);
 void live_host(const struct model *m, const struct guest *g, offers *ret);
 /* The "cpu" of a definition, such as "Haswell,+aes". False, and "": it names none. */
 bool live_own_cpu(const struct guest *definition, char ret[static LIVE_CPU_MAX]);
+/* Whether @definition's CPU has a "+NAME" that @n is known to lack; then @ret is "feature:NAME". */
+bool live_lacks_own_feature(const struct guest *definition, const struct node *n,
+			    char ret[static LIVE_CPU_MAX]);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "hypervisor/offers.h"
 #include "policy/cpu_flags.h"
+#include "policy/live.h"
 #include "policy/offer.h"
 
 #include <string.h>
@@ -152,7 +153,10 @@ void definition_lacking_json(const struct model *m, const struct guest *g, struc
 	while ((n = next_host(m, &it))) {
 		const char *word =
 			offer_lacking(n, &(g->next ?: g)->wants) ?: offer_lacking(n, &wished);
+		char feature[LIVE_CPU_MAX];
 
+		if (!word && live_lacks_own_feature(g->next ?: g, n, feature))
+			word = feature;
 		if (!word)
 			continue;
 		jsonw_object(j);

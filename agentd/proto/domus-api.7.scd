@@ -118,7 +118,8 @@ A pool
 	Only pools that are not the same on all nodes are listed, and only their _disks_. Nodes with equal _site_ share one folder or
 	volume group; 0 means that the node lacks the pool. A guest runs only on nodes that have the sites of its disks.
 
-_offers_, _wants_, _dropped_ and _host_ are arrays of words as *node show* lists them, such as "vendor:GenuineIntel" or "flag:pcid". Words that all nodes offer are left out.
+_offers_, _wants_, _dropped_ and _host_ are arrays of words as *node show --json* lists them, such as "vendor:GenuineIntel". Words that all nodes offer are left out.
+"feature:avx2" is a feature of the host's CPU, which counts for guests with a model of their own; "flag:pcid" is one that the cluster may add to the model that it chooses.
 _cpu_ is the guest's own model, _hypervisor_ the version of its QEMU if that is not its node's, and _host_ what the node offered on which the memory was _saved_.
 
 _facts_ are {name:value}: true, false, a whole number, or a text as *domus node set* takes it. _needs_ are {name:number}. _policy_ is the text of the rules. From _level_ 5

@@ -285,6 +285,24 @@ static void test_late_report(void **state)
 	arena_free(a);
 }
 
+static void test_own_features(void **state)
+{
+	struct guest g = { .spec = (char[]){
+				   "{\"cpu\":\"Westmere,+sse4_2,+vmx-ept,+avx3,-aes\"}" } };
+	struct node n = { 0 };
+	char word[LIVE_CPU_MAX];
+
+	(void)state;
+	offer_add(&n.offers, "feature:sse4.2");
+	assert_false(live_lacks_own_feature(&g, &n, word)); /* an older agent reports no vendor */
+	offer_add(&n.offers, INTEL);
+	assert_true(live_lacks_own_feature(&g, &n, word));
+	assert_string_equal(word, "feature:avx3");
+	offer_add(&n.offers, "feature:avx3");
+	assert_false(live_lacks_own_feature(&g, &n, word));
+	vec_free(&n.offers);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -297,6 +315,7 @@ int main(void)
 		cmocka_unit_test(test_recovery_drops_a_flag),
 		cmocka_unit_test(test_what_is_not_dropped),
 		cmocka_unit_test(test_late_report),
+		cmocka_unit_test(test_own_features),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
