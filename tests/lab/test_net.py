@@ -7,6 +7,7 @@ import contextlib
 import json
 import os
 import subprocess
+import tempfile
 from pathlib import Path
 from typing import Iterator
 
@@ -101,8 +102,7 @@ class Tls(Nbd):
 
     def __init__(self, lab: Lab) -> None:
         super().__init__(lab)
-        self.folder = lab.folder / "certificates"
-        self.folder.mkdir()
+        self.folder = Path(tempfile.mkdtemp(prefix="certificates-", dir=lab.folder))
         subprocess.run([CERTIFICATES, self.folder, SWITCH_ADDRESS], check=True)
 
     def arguments(self) -> tuple[str, ...]:

@@ -550,11 +550,18 @@ static inline void adopt(struct node *n)
 	assert_int_equal(n->adopted, 1);
 }
 
+static inline bool has_answered(void *node)
+{
+	return state_of(node) != DOMAIN_BEING_CREATED;
+}
+
+/* On a busy machine a QEMU is announced before it has answered. */
 static inline void adopt_in_state(struct node *n, enum domain_state state)
 {
 	restart_agent(n);
 	adopt(n);
 	assert_int_equal(n->found, 1);
+	kit_loop_until(n->f->loop, has_answered, n, LIMIT_S, "QEMU's answer");
 	assert_string_equal(domain_state_text(state_of(n)), domain_state_text(state));
 }
 
