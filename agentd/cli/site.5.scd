@@ -12,7 +12,7 @@ _NAME_.json
 	The definition of the guest _NAME_, as in *domus-guest*(5). A key that the file leaves out returns to its default; the uuid and the places of devices stay.
 
 *rules*
-	All rules, as in *domus-rules*(5). They replace those in force. Without this file the rules stay.
+	All rules, as in *domus-rules*(5). They replace those in force. Without this file the rules stay. A file without rules is refused; *domus policy apply* takes it.
 
 *site*
 	Statements about everything else.

@@ -122,7 +122,7 @@ static int plan_rules(struct site_plan *p)
 		return ret;
 	if (ret) {
 		site_add(p, SITE_OBSTACLE, "rules", "",
-			 "they do not fit this cluster: see the errors above");
+			 "the file cannot be applied: see the errors above");
 		return 0;
 	}
 	diff = plan_policy_diff(p->model, &text);

@@ -125,8 +125,8 @@ static const struct kind *find_kind(struct statement *s)
 			return &kinds[i];
 		meant_try(&meant, kinds[i].name);
 	}
-	cli_error(&s->cli, 0, "no statement begins with \"%.*s\": %s", (int)strcspn(word, "="),
-		  word,
+	cli_error(&s->cli, 0, "no statement begins with \"%.*s\": %s",
+		  (int)(strcspn(word, "=") + (strchr(word, '=') != NULL)), word,
 		  meant.best ? SAY("did you mean \"", meant.best, "\"?") : "see domus-site(5)");
 	return NULL;
 }
@@ -172,8 +172,9 @@ static int parse(const struct site *site, struct statement *s)
 		return cli_error(cli, EXIT_USAGE, "write: %s %s", k->name, k->usage);
 	twin = site_find(site, k->name, cli->args[0]);
 	if (twin)
-		return cli_error(cli, EXIT_USAGE, "%s speaks of %s %s too: make one line of both",
-				 twin->place, k->name, subject(k->name, cli->args[0]));
+		return cli_error(cli, EXIT_USAGE, "%s speaks of %s%s%s too: make one line of both",
+				 twin->place, k->name, *subject(k->name, cli->args[0]) ? " " : "",
+				 subject(k->name, cli->args[0]));
 	s->kind = k->name;
 	return 0;
 }
