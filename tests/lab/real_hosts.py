@@ -9,6 +9,7 @@ from __future__ import annotations
 import itertools
 import json
 import re
+import signal
 import time
 from typing import Iterator
 
@@ -21,12 +22,12 @@ from hostkit import NAS, PATIENCE_S, Host, Site, side_by_side
 from hostswitch import BEACON_PERIOD_S
 from labproc import wait_for
 
-EARLIER = "7e035fbc"    # the update begins with the packages of this commit; they have to know the present ledger level
+EARLIER = "HEAD~1"      # the update begins with the packages of this commit; they have to know the present ledger level
 # What the test adds to the commands of docs/install.md. Emulated hosts that share two processors need the longest timeout.
 ADDITIONS = {"apt-get": "-y", "domus setup": "--yes", "--name": "--ring-timeout 4000",
              "guest install": "--os generic --memory 32M --disk-size 16M nic.model=rtl8139"}
 # What setup may leave to a person at this site.
-EXPECTED = "is leased|one link only|clock is not synchronised|the token's time is|the wait for an expiry"
+EXPECTED = "is leased|one link only|clock is not synchronised|the token's time is|the wait for an expiry|test the watchdog"
 NETWORK = "ip -4 -o address | cut -d ' ' -f 2-7; ip route; cat /etc/network/interfaces; ls /etc/systemd/network /sys/class/net"
 
 
@@ -188,6 +189,25 @@ def test_a_host_sends_its_guest_away_before_it_reboots(story):
     story.await_guard()
     assert other.domus("guest show web1")["node"] != owner.name and story.has_run_since(since)
     other.sh(f"domus guest migrate web1 {owner.name}")
+    assert story.has_run_since(since)
+
+
+def test_a_host_boots_before_its_nas(story):
+    """The bare mount point takes no file, and the share is mounted when the server answers."""
+    since, (_, late, other) = story.hear(), story.owner_and_others()
+    nas, boot = story.site.machines[NAS - 1].process, late.boot_id()
+    late.sh("umount -l /srv/domus")
+    nas.send_signal(signal.SIGSTOP)
+    try:
+        late.start("systemctl reboot")
+        wait_for(lambda: late.boot_id() not in (None, boot), PATIENCE_S, f"{late.name} starts", 1)
+        wait_for(lambda: late.run("domus status").status in (0, 1), PATIENCE_S, f"{late.name} waits for the NAS", 2)
+        assert "not permitted" in late.run("touch /srv/domus/stray").err
+    finally:
+        nas.send_signal(signal.SIGCONT)
+    late.up(boot)
+    story.await_guard()
+    wait_for(lambda: other.run(f"domus guest migrate web1 {late.name}").status == 0, PATIENCE_S, "the pool stays unusable", 5)
     assert story.has_run_since(since)
 
 
