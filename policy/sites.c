@@ -39,6 +39,13 @@ bool sites_differ(const struct model *m, const struct pool *p)
 	return false;
 }
 
+bool sites_lost(const struct pool *p, uint32_t node)
+{
+	const struct pool_sight *s = sites_sight(p, node);
+
+	return s && s->lost;
+}
+
 /* A site that no node finds any more was moved or marked anew: the volume can be in any other. */
 bool sites_reach(const struct model *m, const struct volume *v, uint32_t node)
 {

@@ -58,9 +58,10 @@ share. Do not copy the file to another node's own folder. Whether a node reaches
 # BARE MOUNT POINTS
 
 A node does not use a directory without _.domus-pool_ and without volumes if it has found the pool there before, or if several other nodes share the pool. It reports that the pool
-is not there, creates no volume in it, and looks again every 5 to 10 s. Guests start as soon as the share is mounted.
+is not there, creates no volume in it, and looks again every 5 to 10 s. *domus status* has an alarm meanwhile. Guests start as soon as the share is mounted.
 
-If the directory is empty on purpose, as on a new disk, run *domus pool accept* _POOL_ on that node.
+If the directory is empty on purpose, as on a new disk, run *domus pool accept* _POOL_ on that node. If the pool has volumes, it asks first, or needs *--yes*.
+To undo that, stop the guests that use volumes there, move the volumes' files to the share, remove _.domus-pool_ from the directory, and mount the share.
 
 *domus setup* mounts NFS with the option *bg*, so that systemd keeps trying when the server boots after the hosts. It also makes the mount point immutable (*chattr +i*). Do both
 for a share that you have mounted yourself. A _.domus-pool_ that lies hidden under a mount makes the bare mount point look like a pool: unmount the share once and remove that file.

@@ -465,7 +465,7 @@ const struct cli_verb cli_pool_verbs[] = {
 	{ "check", "POOL", 1, 1, 0, "whether what lies there is what the ledger says", run_pool_check, 0 },
 	{ "create", "NAME [PATH]", 1, 2, OPT(LVM) | OPT(RESERVATIONS) | OPT(DRBD) | OPT(NBD) | OPT(ISCSI), "a pool of files in a folder that all nodes see, of logical volumes, or of a server's disks",
 	  run_pool_create, 0 },
-	{ "accept", "POOL", 1, 1, 0, "use this node's empty directory for the pool", pool_run_accept, 0 },
+	{ "accept", "POOL", 1, 1, OPT(YES), "use this node's empty directory for the pool", pool_run_accept, 0 },
 	{ "delete", "POOL", 1, 1, 0, "forget a pool that has no volumes", run_pool_delete, 0 },
 	{ 0 }
 };

@@ -203,10 +203,11 @@ With *--apply* the plan is ordered as well, unless a guest or a node has changed
 *policy apply* _FILE_ [*--force*] [*--yes*]
 	The cluster follows these rules from now on, in place of all others. Says how many rules come and go (in JSON *added* and *removed* list them).
 	Rules that contradict (exit code 2) and a reserve that the cluster cannot keep (4) need *--force*.
-	A file without rules removes all rules, with a warning. On a terminal the command asks first, unless *--yes* or *--force* is given.
+	A file without rules removes all rules, with a warning. If standard input is a terminal, the command asks first, unless *--yes* or *--force* is given.
 
 *policy show* [_VERSION_], *policy history*, *policy rollback* [_VERSION_] [*--force*]
 	The rules in force or those of a version; the last ten versions, and who brought them; back to the version before, or to that one.
+	A rollback is a new version, so a second one undoes it. Applying the text that is in force makes no new version.
 
 # THE LEDGER
 
@@ -587,7 +588,7 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 	A pool of plain files in a folder that all nodes see under the same path. It must be there: the
 	node that is asked looks first. A place that is another pool's already is refused, by whatever name it is reached: see *domus-storage*(7).
 
-*pool accept* _POOL_
+*pool accept* _POOL_ [*--yes*]
 	Makes this node use its empty directory for the pool, as after a change of its disk. Without this a node takes such a directory for a bare mount point; see *domus-storage*(7).
 
 *pool check* _POOL_

@@ -3,6 +3,7 @@
 #include "follow.h"
 #include "volume.h"
 
+#include "base/mem.h"
 #include "base/pool_mark.h"
 
 #include <errno.h>
@@ -50,6 +51,38 @@ static int accept_directory(struct cli *cli, const char *path, int dir)
 	return ret;
 }
 
+static size_t count_volumes(const json_t *volumes, const char *pool)
+{
+	const json_t *v;
+	size_t i, n = 0;
+
+	json_array_foreach(volumes, i, v)
+		n += strcmp(cli_str(v, "pool"), pool) == 0 &&
+		     strcmp(cli_str(v, "state"), "ready") == 0;
+	return n;
+}
+
+/* A pool with volumes most likely has them on a share that is not mounted. */
+static int confirm(struct cli *cli, const char *path)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	int ret = cli_call(cli, METHOD_VOLUME_LIST, NULL, &r);
+	size_t n = ret ? 0 : count_volumes(r.result, cli->args[0]);
+
+	if (!n || cli_flag(cli, OPT_YES))
+		return ret;
+	cli_error(
+		cli, 0,
+		"pool %s has %zu volume%s outside this directory. If a share belongs at %s, mount "
+		"it instead: it would hide the volumes that are created here",
+		cli->args[0], n, n == 1 ? "" : "s", path);
+	if (!cli->io->in_tty)
+		return cli_error(cli, EXIT_USAGE, "add --yes if the directory is empty on purpose");
+	return cli_agrees(cli, "Use the empty directory?")
+		       ? 0
+		       : cli_error(cli, EXIT_REFUSED, "pool accept: cancelled");
+}
+
 static int accept_pool(struct cli *cli, const json_t *pool)
 {
 	const char *path = cli_str(pool, "path");
@@ -64,7 +97,12 @@ static int accept_pool(struct cli *cli, const json_t *pool)
 	dir = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (dir < 0)
 		return cli_error(cli, 1, "cannot open %s: %s", path, strerror(errno));
-	ret = accept_directory(cli, path, dir);
+	if (faccessat(dir, POOL_MARK, F_OK, 0) == 0)
+		ret = cli_error(cli, reply_exit_code(REPLY_EXISTS),
+				"%s on this node has a pool's mark already; nothing was changed",
+				path);
+	else
+		ret = confirm(cli, path) ?: accept_directory(cli, path, dir);
 	close(dir);
 	return ret;
 }

@@ -91,6 +91,13 @@ static void strange_json(const struct model *m, const char *pool, const struct f
 	jsonw_array_end(j);
 }
 
+static bool is_bare(const struct pool *p, uint32_t node)
+{
+	const struct pool_sight *s = p && p->path[0] == '/' ? sites_sight(p, node) : NULL;
+
+	return s && !s->site;
+}
+
 static void listed(void *ctx, const struct err *err, const struct volume_info *volumes, size_t n)
 {
 	struct call *call = ctx;
@@ -107,6 +114,10 @@ static void listed(void *ctx, const struct err *err, const struct volume_info *v
 		return;
 	}
 	engine_status(api->engine, &s);
+	if (!n && is_bare(model_pool(m, pool), s.node)) {
+		call_fail(call, REPLY_FAILED, "pool %s: its directory on %s is empty and may be a bare mount point; mount the share", pool, s.node_name);
+		return;
+	}
 	j = call_result(call);
 	jsonw_object(j);
 	found.node = s.node;

@@ -131,4 +131,7 @@ void api_copies_define(struct api *api, struct command *c);
 void api_copies_json(const struct model *m, const struct volume *v, struct jsonw *j);
 void api_copies_alarms(const struct model *m, struct jsonw *j);
 
+/* check_sites.c */
+void api_sites_alarms(const struct model *m, struct jsonw *j);
+
 #endif

@@ -9,7 +9,6 @@
 #include "policy/majority.h"
 #include "policy/nic.h"
 #include "policy/room.h"
-#include "policy/sites.h"
 #include "policy/guard.h"
 
 #include <inttypes.h>
@@ -315,23 +314,6 @@ static void check_pools(const struct check_facts *f, findings *ret)
 		snprintf(about, sizeof(about), "pool %s", f->pools[i].name);
 		if (f->pools[i].err.code)
 			finding_add(ret, p && p->path[0] != '/' ? &of_disks : &advice, about, "this node does not see it: %s", f->pools[i].err.text);
-	}
-}
-
-static void check_shared(const struct check_facts *f, findings *ret)
-{
-	static const struct advice advice = {
-		SEVERITY_WARNING, "a guest migrates and is recovered only among the nodes that reach its disks",
-		"see SHARED BY in 'domus pool list', and mount the same storage under that path on all nodes"
-	};
-	char about[2 * MODEL_NAME_MAX];
-	struct map_iter it = { 0 };
-	const struct pool *p;
-
-	while ((p = map_next(f->model->pools, &it))) {
-		snprintf(about, sizeof(about), "pool %s", p->name);
-		if (sites_differ(f->model, p))
-			finding_add(ret, &advice, about, "not all nodes share %.200s", p->path);
 	}
 }
 

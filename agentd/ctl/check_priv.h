@@ -31,6 +31,8 @@ void check_pacemaker(const struct check_facts *f, findings *ret);
 /* check_ring.c */
 void check_ring(const struct check_facts *f, findings *ret);
 
+/* check_sites.c */
+void check_shared(const struct check_facts *f, findings *ret);
 /* api_copies.c */
 void check_copies(const struct check_facts *f, findings *ret);
 

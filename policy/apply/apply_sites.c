@@ -106,7 +106,7 @@ static void note_sight(struct model *m, const struct pool *p, const struct node 
 		elsewhere |= s->site != 0;
 	if (!site)
 		event_add(m, p->name,
-			  SAY("pool is not on ", n->name, ": that node has no ", p->path));
+			  SAY("pool is not on ", n->name, ": ", p->path, " is missing there"));
 	else if (elsewhere && !sites_count(m, p, site))
 		event_add(m, p->name,
 			  SAY("pool is not shared: ", n->name, " has its own ", p->path));

@@ -235,15 +235,25 @@ def test_a_bare_mount_point_is_not_the_pool(cluster: Cluster) -> None:
     folder.mkdir()
     cluster.ask("pool", "create", "late", "/srv/late")
     wait_for(lambda: cluster.ask("pool", "show", "late")["sites"] == [["n1", "n2", "n3"]], 20, "not all nodes have looked", 0.05)
-    (folder / ".domus-pool").unlink()
+    cluster.ask("volume", "create", "late/old", "1M")
+    assert "nothing was changed" in refusal(lambda: cluster.ask("pool", "accept", "late")).text
+    for name in (".domus-pool", "old.raw"):
+        (folder / name).unlink()
     for node in cluster.lab.nodes:
         node.agent("restart")
     cluster.settle()
+    n1 = cluster.node("n1")
+    wait_for(lambda: "pool late is missing on n1, n2, n3" in n1.exec("domus", "status", "--exit-code", check=False).stdout, 20, "no alarm", 0.1)
+    assert "warning: pool late: /srv/late is missing on n1, n2, n3" in n1.exec("domus", "check", check=False).stdout
+    assert "bare mount point" in refusal(lambda: cluster.ask("pool", "check", "late")).text
     assert "pool accept late" in refusal(lambda: cluster.ask("volume", "create", "late/v", "1M")).text
+    assert "has 1 volume outside" in n1.exec("domus", "pool", "accept", "late", check=False).stderr
     assert not list(folder.iterdir())
-    cluster.ask("pool", "accept", "late")
+    cluster.ask("pool", "accept", "late", "--yes")
     wait_for(lambda: cluster.ask("pool", "show", "late")["sites"] == [["n1", "n2", "n3"]], 40, "the pool is not back", 0.1)
-    cluster.ask("volume", "delete", "late/v")
+    assert not [alarm for alarm in cluster.ask("status")["alarms"] if "pool late" in alarm]
+    for volume in ("late/v", "late/old"):
+        cluster.ask("volume", "delete", volume)
     assert [path.name for path in folder.iterdir()] == [".domus-pool"]
     cluster.ask("pool", "delete", "late")
 

@@ -320,6 +320,35 @@ static void test_outages(void **state)
 	assert_string_equal(f->found.v[1].what, "the ring and pool default share their only network");
 }
 
+static void test_tokens_differ(void **state)
+{
+	struct fixture *f = *state;
+
+	f->facts.host.conf_known = true;
+	f->facts.host.conf_token_ms = 600;
+	finds(f, SEVERITY_WARNING, "corosync", "another token than the running ring");
+	f->facts.corosync.loaded_token_ms = 600;
+	model_node(f->model, 1)->terms.ring_ms = 2380;
+	model_node(f->model, 2)->terms.ring_ms = 10540;
+	finds(f, SEVERITY_WARNING, "corosync", "n1 and n2 run with different token timeouts");
+}
+
+static void test_pools_that_are_not_shared(void **state)
+{
+	struct fixture *f = *state;
+	struct pool *p = mem_new(struct pool);
+
+	*p = (struct pool){ .name = "own", .path = "/own" };
+	map_put(f->model->pools, p->name, p);
+	for (uint32_t node = 1; node <= 3; node++)
+		vec_push(&p->sights, (struct pool_sight){ .node = node, .site = node });
+	finds(f, SEVERITY_NOTE, "pool own", "each node has its own /own");
+	p->sights.v[1].site = 1;
+	finds(f, SEVERITY_WARNING, "pool own", "not all nodes share /own");
+	p->sights.v[2].site = 0;
+	finds(f, SEVERITY_WARNING, "pool own", "/own is missing on n3");
+}
+
 /* What cannot be read is one error, not many. */
 static void test_without_corosync(void **state)
 {
@@ -463,7 +492,8 @@ int main(void)
 		WITH(test_all_is_well),
 		WITH(test_programs), WITH(test_severities), WITH(test_ring),	  WITH(test_options),
 		WITH(test_macs),
-		WITH(test_timings), WITH(test_outages), WITH(test_without_corosync), WITH(test_voters), WITH(test_fencing),
+		WITH(test_timings), WITH(test_outages), WITH(test_tokens_differ), WITH(test_pools_that_are_not_shared),
+		WITH(test_without_corosync), WITH(test_voters), WITH(test_fencing),
 		WITH(test_versions),	WITH(test_pool_and_host), WITH(test_names), WITH(test_memory), WITH(test_beginning), WITH(test_two_node_left_over),
 		WITH(test_two_hosts_with_pacemaker),
 	};
