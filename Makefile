@@ -67,7 +67,7 @@ endif
 .DEFAULT_GOAL := all
 .DELETE_ON_ERROR:
 .SUFFIXES:
-.PHONY: all product check check-all check-unit check-lab lab-rest unit demo lint golden bench install clean deps FORCE
+.PHONY: all product check check-all check-unit check-lab lab-rest unit unit-programs demo lint golden bench install clean deps FORCE
 
 RULES := $(wildcard policy/rules.mk storage/rules.mk hypervisor/rules.mk agentd/rules.mk \
 	agentd/*/rules.mk tests/*/rules.mk packaging/rules.mk resource-agents/rules.mk)
@@ -182,6 +182,7 @@ $(PROGRAMS:%=$(B)/bin/%) $(UNITS:%=$(B)/unit/test_%):
 	$(Q)$(link)
 
 TESTS := $(foreach u,$(or $(T),$(UNITS)),$(B)/unit/test_$u)
+unit-programs: $(TESTS)
 unit: $(TESTS)
 	@$(PYTHON) tests/unit/run.py $(TESTS)
 

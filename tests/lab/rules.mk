@@ -50,7 +50,11 @@ VM_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-dm domus-drbd domu
 PROGRAMS += vmlab-storage
 vmlab-storage.main := tests/lab/vmlab_storage.c
 vmlab-storage.may := base storage dm
-.PHONY: check-vm
+.PHONY: check-vm vm-image
+vm-image:
+	@packaging/deps.sh install vm
+	@$(PYTHON) tests/lab/vmlab_image.py $(abspath $(B))/cache/vmlab
+
 check-vm:
 	@packaging/deps.sh install vm
 	+@$(MAKE) -s --no-print-directory $(VM_PROGRAMS)

@@ -24,7 +24,6 @@ PARTS = {
     "crash-points": ["crash-points"],
     "slow": ["check-slow"],
     "case-office": ["case-office"],
-    "lab": ["lab-rest"],    # without QUICK, so with tests/lab/long
     "last-release": ["check-last-release"],
     "sanitizers": ["check-sanitizers"],
     "vm": ["check-vm"],
