@@ -79,7 +79,7 @@ What a script or an operator may notice after an update from an earlier release:
 	It refuses a host on which a freeze could only end in a reset, such as one with kernel.yama.ptrace\_scope=3. An armed host cannot be suspended. Check *domus guard status* after the first host's update.
 
 *Advice is a note*
-	*domus check* no longer warns of a ring with one link or a passive link mode, a long token timeout, a missing *cancel\_token\_hold\_on\_retransmit*, a long wait of the guard, or a pair with fence devices. These are notes or gone, and leave the exit status 0. It warns of a guest that runs without image locks.
+	*domus check* no longer warns of a ring with one link or a passive link mode, a long token timeout, a missing *cancel\_token\_hold\_on\_retransmit*, a long wait of the guard, a pair with fence devices, or a pool on each node's own disk. These are notes or gone, and leave the exit status 0. It warns of a guest that runs without image locks, and of hosts with different tokens.
 
 *A pool's directory holds a mark*
 	The first release had no file _.domus-pool_. Let scripts that list or clean the directory skip it, and do not copy it into another pool.
@@ -94,7 +94,7 @@ What a script or an operator may notice after an update from an earlier release:
 	No guest is migrated to a node with another accelerator, another CPU vendor or an older QEMU, or without the features of its own *cpu*. Such a guest used to move, and now stays on a drained node. Run *domus plan drain* _NODE_ before maintenance; stop and start the guest, or use *domus guest migrate --force*. Memory that is saved from now on resumes by the same rule.
 
 *An empty directory is not taken for a pool*
-	A node that had the pool before, or whose peers share it, no longer marks an empty directory. Run *domus pool accept* _POOL_ on it after you have replaced its disk. For an NFS pool, add *bg* to its line in _/etc/fstab_; see *domus-storage*(7).
+	A node that had the pool before, or whose peers share it, no longer marks an empty directory. Run *domus pool accept* _POOL_ on it after you have replaced its disk. *domus status* has an alarm while a node lacks a pool that it had. For an NFS pool, add *bg* to its line in _/etc/fstab_; see *domus-storage*(7).
 
 *A DRBD copy waits for an online peer*
 	After a reboot, a copy starts no guest while the other holder is online and DRBD cannot connect. Each holder notes failed disks only after its next reboot.
