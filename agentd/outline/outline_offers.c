@@ -122,6 +122,10 @@ static int words_in(json_t *item, const char *key, offers *ret, struct err *ret_
 			return err_set(ret_err, -EINVAL,
 				       "\"%s\"[%zu] must be one word of up to %d bytes", key, i,
 				       MODEL_NAME_MAX - 1);
+		if (word[strcspn(word, ":=")] == '=')
+			return err_set(ret_err, -EINVAL,
+				       "\"%s\"[%zu]: write a colon, as in \"vendor:GenuineIntel\"",
+				       key, i);
 		offer_add(ret, word);
 	}
 	return 0;

@@ -168,7 +168,11 @@ static struct verdict tell(const struct planner *p, struct ask *a, uint32_t node
 		if (!strcmp(v.out, planner_lacks))
 			buf_str(out, SAY(" ", planner_lacking(p, a, node)));
 	} else {
+		struct live_verdict live = planner_live(p, a, node);
+
 		tell_terms(p, a, node, &v, out);
+		if (live.fault)
+			buf_str(out, SAY(", overriding: ", live_text(&live).text));
 	}
 	return v;
 }

@@ -150,6 +150,7 @@ static void test_refused(void **state)
 	} rows[] = {
 		{ "", "line 1" },
 		{ "[]", "outline" },
+		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":1,\"wants\":[\"flag=pcid\"]}]}", "\"wants\"[0]: write a colon" },
 		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":\"1G\"}]}", "\"guests\"[0] (a): \"memory_mib\" must be a whole number" },
 		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory\":1}]}", "\"guests\"[0] (a): there is no key \"memory\"" },
 		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":1,\"failures\":[{\"node\":\"n1\"}]}]}",
