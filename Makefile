@@ -192,8 +192,8 @@ golden: $(TESTS)
 
 check-unit: unit
 
-# LABS=2 runs two labs at a time. The tests of one file share their lab, so they stay together.
-LABS ?= 1
+# So many labs run at a time. The tests of one file share their lab, so they stay together.
+LABS ?= 2
 SIDE_BY_SIDE = $(if $(filter-out 1,$(LABS)),-n $(LABS) --dist loadfile)
 
 # LAB=main: those that tests/lab/main names; LAB=rest: all others.
