@@ -50,7 +50,7 @@ def prepare(release: str, build: Path) -> Path:
     for name in PRODUCT:
         shutil.rmtree(tree / name, ignore_errors=True)
         (tree / name).symlink_to(SOURCE / name)
-    for name in ("guest", "released"):
+    for name in ("cache", "guest", "released"):
         (build / name).mkdir(exist_ok=True)
         (tree / "build" / name).symlink_to(build / name)
     return tree
