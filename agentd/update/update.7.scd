@@ -69,6 +69,9 @@ What a script or an operator may notice after an update from an earlier release:
 *The ledger's level rises*
 	It does so once all agents are updated, and *domus status --json* shows it as _level_. Older agents cannot take part from then on. Compare the level with "at least", not with "equal".
 
+*There are more commands*
+	*domus --help* and the completions list *cluster timing*, *guard test* and *pool accept* too.
+
 *The cluster keeps its timings*
 	They are now called the profile _fast_, in which a network outage of a second or two can power off or reset a healthy host. When all hosts are updated, run *domus cluster timing steady*; see *domus-timing*(7). *domus setup* chooses steady for new clusters, and *--timing fast* gives the old result.
 

@@ -28,6 +28,9 @@ PRODUCT = ("agentd", "packaging", "resource-agents")
 BOARD = ("labboard.py", "guardkit.py")
 # The caller's ssh may know real hosts by the names of the lab's nodes. The first release's lab did not prevent that.
 NO_SSH = {"DOMUS_SSH": "", "DOMUS_HOST": ""}
+# These fail in the release itself if another test has used their lab before.
+ALONE = {"6b836c10": ["tests/lab/test_net.py::test_a_disk_with_secrets_is_plugged"]}
+NONE_CHOSEN = 5     # pytest's exit status
 Differences = Mapping[str, Mapping[str, str]]
 
 
@@ -79,21 +82,28 @@ def judge(release: str, outcomes: Mapping[str, str], differences: Differences) -
     return complaints
 
 
+def run_tests(tree: Path, arguments: list[str]) -> dict[str, str]:
+    """One run of pytest; the outcomes as read_outcomes gives them."""
+    report = tree / "report.xml"
+    git_dir = subprocess.check_output([*history.GIT, "rev-parse", "--absolute-git-dir"], text=True).strip()
+    status = subprocess.call([sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", f"--junitxml={report}",
+                              f"--basetemp={tree}/build/pytest", *arguments],
+                             cwd=tree, env={**os.environ, "BUILD": str(tree / "build"), "GIT_DIR": git_dir, **NO_SSH})
+    if status not in (0, 1, NONE_CHOSEN):        # 1: tests have failed
+        sys.exit(f"pytest did not finish: status {status}")
+    return read_outcomes(report.read_text())
+
+
 def main(arguments: list[str]) -> int:
     """Returns the exit status."""
     release = os.environ.get("RELEASE") or history.LAST_RELEASE
     if not history.has(release):
         sys.exit(f"the commit {release} is not in this checkout's history")
     os.environ.pop("MAKEFLAGS", None)
-    tree = prepare(release, Path(os.environ["BUILD"]))
-    report = tree / "report.xml"
-    git_dir = subprocess.check_output([*history.GIT, "rev-parse", "--absolute-git-dir"], text=True).strip()
-    status = subprocess.call([sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", f"--junitxml={report}",
-                              f"--basetemp={tree}/build/pytest", *arguments, "tests/lab"],
-                             cwd=tree, env={**os.environ, "BUILD": str(tree / "build"), "GIT_DIR": git_dir, **NO_SSH})
-    if status not in (0, 1):        # 1: tests have failed; others: pytest did not finish
-        return status
-    outcomes = read_outcomes(report.read_text())
+    tree, alone = prepare(release, Path(os.environ["BUILD"])), ALONE.get(release, [])
+    outcomes = run_tests(tree, [*arguments, *(f"--deselect={test}" for test in alone), "tests/lab"])
+    for test in alone:
+        outcomes |= run_tests(tree, [*arguments, test])
     complaints = judge(release, outcomes, read_differences())
     print(*complaints, f"tests of {release}: {len(outcomes)} run, {sum(map(bool, outcomes.values()))} failed, "
                        f"{len(complaints)} not as expected", sep="\n")
