@@ -308,7 +308,8 @@ def holdings(cluster: Cluster) -> object:
     """All that the cluster holds of guests and volumes, but for what happens by itself."""
     guests = [{key: guest[key] for key in ("name", "state", "desired", "node", "memory_mib")}
               for guest in cluster.ask("guest", "list")]
-    return guests, cluster.ask("volume", "list"), cluster.ask("pool", "list")
+    pools = [{key: pool[key] for key in ("name", "backend", "path", "promised")} for pool in cluster.ask("pool", "list")]
+    return guests, cluster.ask("volume", "list"), pools
 
 
 @pytest.fixture
