@@ -146,6 +146,8 @@ def top_writes_nothing(site: Cluster) -> bool:
     """It may be False by chance: a pool's free space is reported whenever other programs change it."""
     index = site.settle()["applied"]
     usage(site, "top")
+    usage(site, "status")
+    run(site, "n2", "top w*")
     return site.settle()["applied"] == index
 
 
