@@ -3,6 +3,7 @@
 #ifndef DOMUS_BASE_HOSTS_H
 #define DOMUS_BASE_HOSTS_H
 
+#include <stdbool.h>
 #include <stddef.h>
 
 #define HOSTS_MAX     8 /* links that a ring can have */
@@ -12,5 +13,8 @@ struct hosts {
 	char v[HOSTS_MAX][HOST_TEXT_MAX]; /* IPv4 or IPv6; the one to be tried first stands first */
 	size_t n;
 };
+
+/* Whether @text is an IPv4 or IPv6 address, without a prefix length or a zone. */
+bool hosts_is_address(const char *text);
 
 #endif

@@ -5,9 +5,9 @@
 #include "facts.h"
 
 #include "base/buf.h"
+#include "base/hosts.h"
 #include "base/mem.h"
 
-#include <arpa/inet.h>
 #include <string.h>
 
 /* "name=value" into @facts; the agent judges both. */
@@ -37,9 +37,7 @@ static void warn_of_sizes(struct cli *cli, const char *what, const json_t *facts
 
 static bool is_bad_address(const char *text)
 {
-	struct in6_addr bytes;
-
-	return *text && inet_pton(AF_INET, text, &bytes) != 1 && inet_pton(AF_INET6, text, &bytes) != 1;
+	return *text && !hosts_is_address(text);
 }
 
 static void warn_of_drbd(struct cli *cli, json_t *facts)

@@ -2,7 +2,7 @@
  * Methods for Pacemaker's resource agents. Each is about the node that is asked. */
 #include "api_priv.h"
 
-#include <arpa/inet.h>
+#include "base/hosts.h"
 
 static uint32_t own_node(const struct api *api)
 {
@@ -31,13 +31,6 @@ void api_resource_stop(void *ctx, struct call *call)
 	order_here(ctx, call, CMD_RESOURCE_STOP);
 }
 
-static bool is_address(const char *text)
-{
-	struct in6_addr bytes;
-
-	return inet_pton(AF_INET, text, &bytes) == 1 || inet_pton(AF_INET6, text, &bytes) == 1;
-}
-
 void api_resource_migrate(void *ctx, struct call *call)
 {
 	struct command c = api_command(ctx, call, CMD_RESOURCE_MIGRATE);
@@ -45,7 +38,7 @@ void api_resource_migrate(void *ctx, struct call *call)
 
 	if (call->params.node[0] && !to)
 		return;
-	if (call->params.address[0] && !is_address(call->params.address)) {
+	if (call->params.address[0] && !hosts_is_address(call->params.address)) {
 		call_fail(call, REPLY_BAD_REQUEST, "%s is no IPv4 or IPv6 address",
 			  call->params.address);
 		return;

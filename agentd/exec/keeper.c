@@ -4,10 +4,10 @@
 #include "exec/copy_report.h"
 #include "exec_priv.h"
 
+#include "base/hosts.h"
 #include "policy/copies.h"
 #include "storage/drbd.h"
 
-#include <arpa/inet.h>
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -64,12 +64,8 @@ static const char *drbd_address(const struct exec *x, uint32_t node)
 {
 	const struct node *n = model_node(x->conf.model, node);
 	const struct fact *f = n ? fact_find(&n->facts, "drbd_address") : NULL;
-	struct in6_addr bytes;
 
-	if (!f ||
-	    (inet_pton(AF_INET, f->text, &bytes) != 1 && inet_pton(AF_INET6, f->text, &bytes) != 1))
-		return NULL;
-	return f->text;
+	return f && hosts_is_address(f->text) ? f->text : NULL;
 }
 
 /* Empty unless both holders have an address, so that one ledger entry moves both ends. */
