@@ -39,6 +39,13 @@ bool sites_differ(const struct model *m, const struct pool *p)
 	return false;
 }
 
+bool sites_lacks(const struct pool *p, uint32_t node)
+{
+	const struct pool_sight *s = sites_sight(p, node);
+
+	return s && !s->site;
+}
+
 bool sites_lost(const struct pool *p, uint32_t node)
 {
 	const struct pool_sight *s = sites_sight(p, node);

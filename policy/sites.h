@@ -15,6 +15,8 @@ const struct pool_sight *sites_sight(const struct pool *p, uint32_t node);
 size_t sites_count(const struct model *m, const struct pool *p, uint32_t site);
 /* Whether a node lacks the pool, or two nodes find different sites. */
 bool sites_differ(const struct model *m, const struct pool *p);
+/* Whether @node has looked, and finds nothing there or a bare mount point. */
+bool sites_lacks(const struct pool *p, uint32_t node);
 /* Whether @node had the pool, and now finds nothing there or a bare mount point. */
 bool sites_lost(const struct pool *p, uint32_t node);
 

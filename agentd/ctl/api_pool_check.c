@@ -93,9 +93,7 @@ static void strange_json(const struct model *m, const char *pool, const struct f
 
 static bool is_bare(const struct pool *p, uint32_t node)
 {
-	const struct pool_sight *s = p && p->path[0] == '/' ? sites_sight(p, node) : NULL;
-
-	return s && !s->site;
+	return p && p->path[0] == '/' && sites_lacks(p, node);
 }
 
 static void listed(void *ctx, const struct err *err, const struct volume_info *volumes, size_t n)

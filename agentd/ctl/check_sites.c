@@ -6,13 +6,6 @@
 #include "policy/sites.h"
 #include "policy/text.h"
 
-static bool lacks(const struct pool *p, uint32_t node)
-{
-	const struct pool_sight *s = sites_sight(p, node);
-
-	return s && !s->site;
-}
-
 /* False if @applies to no node that is online. */
 static bool list_nodes(const struct model *m, const struct pool *p,
 		       bool (*applies)(const struct pool *, uint32_t), struct buf *out)
@@ -40,14 +33,20 @@ void api_sites_alarms(const struct model *m, struct jsonw *j)
 	}
 }
 
-static bool is_shared_by_some(const struct model *m, const struct pool *p)
+static bool finds_site(const struct model *m, const struct pool_sight *s)
 {
-	const struct pool_sight *s;
+	return s->site && model_node(m, s->node);
+}
+
+/* Counts the pairs of nodes that both find a site: the same one, and different ones. */
+static void count_pairs(const struct model *m, const struct pool *p, size_t *same, size_t *other)
+{
+	const struct pool_sight *s, *t;
 
 	vec_each(s, &p->sights)
-		if (sites_count(m, p, s->site) > 1)
-			return true;
-	return false;
+		vec_each(t, &p->sights)
+			if (s < t && finds_site(m, s) && finds_site(m, t))
+				++*(s->site == t->site ? same : other);
 }
 
 static void check_pool(const struct model *m, const struct pool *p, findings *ret)
@@ -69,13 +68,15 @@ static void check_pool(const struct model *m, const struct pool *p, findings *re
 	};
 	_cleanup_(buf_free) struct buf nodes = { 0 };
 	const struct line about = line_join((const char *const[]){ "pool ", p->name, NULL });
+	size_t same = 0, other = 0;
 
-	if (list_nodes(m, p, lacks, &nodes))
+	count_pairs(m, p, &same, &other);
+	if (list_nodes(m, p, sites_lacks, &nodes))
 		finding_add(ret, &missing, about.text, "%.200s is missing on %s", p->path,
 			    buf_cstr(&nodes));
-	else if (sites_differ(m, p) && is_shared_by_some(m, p))
+	else if (other && same)
 		finding_add(ret, &partly, about.text, "not all nodes share %.200s", p->path);
-	else if (sites_differ(m, p))
+	else if (other)
 		finding_add(ret, &local, about.text, "each node has its own %.200s", p->path);
 }
 

@@ -347,6 +347,10 @@ static void test_pools_that_are_not_shared(void **state)
 	finds(f, SEVERITY_WARNING, "pool own", "not all nodes share /own");
 	p->sights.v[2].site = 0;
 	finds(f, SEVERITY_WARNING, "pool own", "/own is missing on n3");
+	model_node(f->model, 3)->state = NODE_LOST;
+	check(f);
+	for (size_t i = 0; i < f->found.n; i++)
+		assert_string_not_equal(f->found.v[i].about, "pool own");
 }
 
 /* What cannot be read is one error, not many. */
