@@ -119,16 +119,20 @@ def cut(machine: Machine, verb: str) -> None:
 
 
 def test_import_clone_delete(holders: list[Machine]) -> None:
-    """An image reaches both nodes. A deletion and a failed creation leave nothing on either. It runs before web1 exists."""
+    """An image reaches both nodes. A deletion spares other volumes and, like a failed creation, leaves nothing on either.
+
+    It runs before web1 exists.
+    """
     first, second = holders
     wanted = second.sh("head -c 2M /dev/urandom >/run/i.raw && md5sum </run/i.raw")
     domus(second, "image import /run/i.raw fast/one")
     wait_good(first, "one")
     assert digest(first, "one", 2) == wanted
     first.sh("mkdir /run/pool && /opt/domus pool create near /run/pool")
-    for words in ("volume clone fast/one near/one", "volume delete fast/one --zero", "volume clone near/one fast/two"):
+    for words in ("volume clone fast/one near/one", "volume clone near/one fast/two"):
         domus(first, words)
     wait_good(first, "two")
+    domus(first, "volume delete fast/one --zero")
     assert digest(second, "two", 2) == wanted
     domus(second, "pool check fast")
     assert "insufficient free space" in first.run("/opt/domus volume create fast/huge 1T").err
