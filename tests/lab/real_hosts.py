@@ -28,6 +28,7 @@ ADDITIONS = {"apt-get": "-y", "domus setup": "--yes", "--name": "--ring-timeout 
              "guest install": "--os generic --memory 32M --disk-size 16M nic.model=rtl8139"}
 # What setup may leave to a person at this site.
 EXPECTED = "is leased|one link only|clock is not synchronised|the token's time is|the wait for an expiry|test the watchdog"
+GUEST_PID = "pgrep -f '^[^ ]*qemu-system-x86_64 -name guest=web1@'"       # an agent that starts runs a QEMU of its own
 NETWORK = "ip -4 -o address | cut -d ' ' -f 2-7; ip route; cat /etc/network/interfaces; ls /etc/systemd/network /sys/class/net"
 
 
@@ -166,7 +167,7 @@ def test_the_manual_leads_to_a_protected_guest(story):
 def test_an_update_from_earlier_packages_touches_no_guest(story):
     """The guest's host goes back to those packages first, since the manual's commands had to be this tree's."""
     since, (owner, other, _) = story.hear(), story.owner_and_others()
-    guest = owner.sh("pidof qemu-system-x86_64")
+    guest = owner.sh(GUEST_PID)
     owner.sh("dpkg -i /opt/earlier/domus_*.deb /opt/earlier/domus-agent_*.deb")
     story.await_guard()
     began = story.hear()
@@ -176,7 +177,7 @@ def test_an_update_from_earlier_packages_touches_no_guest(story):
     print(other.sh("domus cluster update"))
     story.figure("update.guest_gap_ms", story.gap_ms(began), "ms")
     counts = [frame.count for frame in story.site.switch.frames(since)]
-    assert counts == list(range(counts[0], counts[-1] + 1)) and owner.sh("pidof qemu-system-x86_64") == guest
+    assert counts == list(range(counts[0], counts[-1] + 1)) and owner.sh(GUEST_PID) == guest
     assert owner.sh("domus-agentd --version").split()[1] == debroot.version(story.packages["present"])
     running = owner.sh("for unit in agentd guardd; do readlink /proc/$(systemctl show -P MainPID domus-$unit)/exe; done")
     assert running == "/usr/sbin/domus-agentd\n/usr/sbin/domus-guardd\n"       # no file that was "(deleted)"
