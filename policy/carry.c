@@ -34,6 +34,8 @@ const char *carry_obstacle(const struct model *m, const struct guest *g, const s
 
 	if (!there || !there->site || !here || here->site != v->site || strcmp(p->backend, "dir"))
 		return "both nodes need a folder of that pool";
+	if (m->level >= 9 && sites_count(m, p, v->site) > 1 && sites_count(m, p, there->site) == 1)
+		return "it is on shared storage, and the target has only a local directory there";
 	if (v->snapshots.n)
 		return "its snapshots would stay behind: delete them";
 	if (model_thin_copy(m, v) || has_other_user(m, v))

@@ -101,6 +101,7 @@ static const struct field command_rows[] = {
 	ENUM(85, command, timing.profile, PROFILE_MAX, profile_text, .since = 9),
 	ROW(86, U32, command, timing.ring_ms, .since = 9),
 	ROW(87, U32, command, timing.token_ms, .since = 9),
+	ROW(88, BOOL, command, force, .since = 9),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

@@ -87,6 +87,7 @@ struct command {
 	uint32_t daily, weekly, monthly;	/* CMD_BACKUP_SCHEDULE; since level 6 */
 	struct update_wish update;	/* CMD_UPDATE_BEGIN; since level 8, as the next one */
 	enum host_step step;		/* CMD_UPDATE_STEP */
+	bool force;			/* since level 9 */
 	char *policy;			/* CMD_POLICY_SET: owned */
 };
 

@@ -30,8 +30,8 @@ COMMAND(NODE_FENCE_SET, node_fence_set, "node-fence-set", 0,
 	"node name params power_on trust size text")
 /* detail: the backend; text: its path; of a replicated pool node, executor: its holders, params: their secret */
 COMMAND(POOL_DEFINE, pool_define, "pool-define", 0, "name detail text node executor params")
-/* policy repeats these two when the node that was to do it is lost */
-COMMAND(VOLUME_CREATE, volume_create, "volume-create", 0, "pool name size format sparse shared")
+/* policy repeats these two when the node that was to do it is lost; node: in its site, since level 9 */
+COMMAND(VOLUME_CREATE, volume_create, "volume-create", 0, "pool name size format sparse shared node")
 COMMAND(VOLUME_DELETE, volume_delete, "volume-delete", 0, "pool name size wipe")
 
 /* ---- decisions of policy, proposed by the leader ---- */
@@ -87,9 +87,9 @@ COMMAND(LEVEL, level, "level", 0, "level")
 /* people; name: the cluster or a node; text: what was done. An event, nothing else */
 COMMAND(NOTE, note, "note", 4, "name text")
 /* people; the node is here, and is to be a voter no more */
-COMMAND(NODE_LEAVE, node_leave, "node-leave", 4, "node")
+COMMAND(NODE_LEAVE, node_leave, "node-leave", 4, "node force")
 /* people; the node is gone for good; name: the node that is to vote in its place, "": none */
-COMMAND(NODE_REMOVE, node_remove, "node-remove", 4, "node name")
+COMMAND(NODE_REMOVE, node_remove, "node-remove", 4, "node name force")
 /* the leader's ledger; the node's agent is in the group but silent, or with ok heard again (rule L10) */
 COMMAND(NODE_SILENT, node_silent, "node-silent", 4, "node incarnation ok")
 /* people; ok: policy acts by itself again; else it keeps its hands off */
@@ -143,7 +143,7 @@ COMMAND(POOL_LOCK, pool_lock, "pool-lock", 4, "name node incarnation")
 /* executors; epoch: the holding's generation */
 COMMAND(POOL_UNLOCK, pool_unlock, "pool-unlock", 4, "name epoch")
 /* people; a volume that lies in the pool already, as the node that was asked has seen it; from: its base */
-COMMAND(VOLUME_ADOPT, volume_adopt, "volume-adopt", 4, "pool name size format from sparse shared")
+COMMAND(VOLUME_ADOPT, volume_adopt, "volume-adopt", 4, "pool name size format from sparse shared node")
 /* people; what lies in the pool stays, and is no volume any more */
 COMMAND(VOLUME_FORGET, volume_forget, "volume-forget", 4, "pool name")
 /* people, executors; epoch: the device's `set`; size: seconds that its `off` may take; text: why it is not trusted */

@@ -65,6 +65,29 @@ bool sites_reach(const struct model *m, const struct volume *v, uint32_t node)
 		      (s->site == v->site || !sites_count(m, p, v->site)));
 }
 
+bool sites_only_on(const struct model *m, const struct volume *v, uint32_t node)
+{
+	const struct pool *p = model_pool(m, v->pool);
+	const struct pool_sight *own = p ? sites_sight(p, node) : NULL, *s;
+	const struct node *other;
+
+	if (!p || v->state != VOLUME_READY)
+		return false;
+	if (p->holders.first) {
+		other = model_node(m, copies_peer(p, node));
+		return copies_is_good(p, v, node) &&
+		       (!other || other->going || !copies_is_good(p, v, other->id));
+	}
+	if (!own || !own->site || own->site != v->site)
+		return false;
+	vec_each(s, &p->sights) {
+		other = model_node(m, s->node);
+		if (s != own && s->site == v->site && other && !other->going)
+			return false;
+	}
+	return true;
+}
+
 const struct volume *sites_out_of_reach(const struct model *m, const struct guest *g, uint32_t node)
 {
 	const struct guest_volume *used;

@@ -31,6 +31,23 @@ struct line line_join(const char *const *parts)
 	return line;
 }
 
+#define NAMES_MAX 4
+
+void names_add(struct name_list *names, const char *name)
+{
+	if (names->n++ < NAMES_MAX)
+		STRCPY(names->first.text, SAY(names->first.text, names->n > 1 ? ", " : "", name));
+}
+
+struct line names_line(const struct name_list *names)
+{
+	struct line line = names->first;
+
+	if (names->n > NAMES_MAX)
+		STRCPY(line.text, SAY(line.text, " and ", NUM(names->n - NAMES_MAX), " more"));
+	return line;
+}
+
 struct number number_text(uint64_t v)
 {
 	struct number n = { "" };

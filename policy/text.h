@@ -21,6 +21,14 @@ struct number number_text(uint64_t v);
 #define SAY(...) (line_join((const char *const[]){ __VA_ARGS__, NULL }).text)
 #define NUM(v)   (number_text((uint64_t)(v)).text)
 
+/* Collects names for a line: "a, b, c, d and 3 more". Zero-initialised is empty. */
+struct name_list {
+	struct line first;
+	size_t n;
+};
+void names_add(struct name_list *names, const char *name);
+struct line names_line(const struct name_list *names);
+
 /* A name for records: letters, digits, dot, dash and underscore, begun by a letter or a digit. */
 bool name_is_fine(const char *name);
 

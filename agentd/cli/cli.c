@@ -170,6 +170,24 @@ int cli_call_filtered(struct cli *cli, enum method method, json_t *filter, struc
 	return call(cli, method, filter, filter != NULL, ret);
 }
 
+int cli_call_optional(struct cli *cli, enum method method, json_t *given, const char *key)
+{
+	_cleanup_(reply_clear) struct reply reply = { 0 };
+	json_auto_t *params = given;
+	char verb[64];
+	int r = cli_connect(cli);
+
+	if (r || client_call(&cli->client, method, json_copy(params), &reply) == REPLY_OK)
+		return r;
+	if (reply.code == REPLY_BAD_REQUEST) {
+		reply_clear(&reply);
+		json_object_del(params, key);
+		return cli_call(cli, method, json_incref(params), &reply);
+	}
+	where(cli, verb, sizeof(verb));
+	return cli_error(cli, reply_exit_code(reply.code), "%s: %s", verb, reply.error);
+}
+
 int cli_order(struct cli *cli, enum method method, json_t *params, const char *done)
 {
 	struct reply reply;

@@ -194,6 +194,8 @@ int cli_connect(struct cli *cli);
 int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *ret);
 /* As cli_call, with parameters that only shorten the answer. If the agent refuses them, as the first release does, it is asked for the whole. */
 int cli_call_filtered(struct cli *cli, enum method method, json_t *filter, struct reply *ret);
+/* As cli_call, without a result. If the agent refuses the parameters, it is asked again without @key. */
+int cli_call_optional(struct cli *cli, enum method method, json_t *params, const char *key);
 /* The same for an order of which only the success is of interest; prints @done if not NULL. */
 int cli_order(struct cli *cli, enum method method, json_t *params, const char *done);
 

@@ -45,12 +45,12 @@ static int run_join(struct cli *cli)
 static int run_leave(struct cli *cli)
 {
 	_cleanup_(buf_free) struct buf name = { 0 };
-	json_t *params = NULL;
+	json_t *params = cli_forced(cli, json_object());
 	struct reply r = { 0 };
 	int ret = 0;
 
 	if (cli->n_args) {
-		params = json_pack("{s:s}", "node", cli->args[0]);
+		json_object_set_new(params, "node", json_string(cli->args[0]));
 		buf_str(&name, cli->args[0]);
 	} else {
 		ret = cli_call(cli, METHOD_STATUS, NULL, &r);
@@ -58,6 +58,8 @@ static int run_leave(struct cli *cli)
 	}
 	reply_clear(&r);
 	cli->leaves = cli->n_args == 0;
+	if (ret)
+		json_decref(params);
 	return ret ? ret : show_gone(cli, METHOD_CLUSTER_LEAVE, params, buf_cstr(&name),
 				     "has left the cluster");
 }
@@ -66,7 +68,7 @@ const struct cli_verb cli_cluster_verbs[] = {
 	{ "init", "NAME", 1, 1, 0, "make a new cluster with this node as its first", run_init, 0 },
 	{ "join", "", 0, 0, OPT(ARBITER), "let this node into the cluster that it can see", run_join,
 	  0 },
-	{ "leave", "[NODE]", 0, 1, OPT(NO_WAIT),
+	{ "leave", "[NODE]", 0, 1, OPT(NO_WAIT) | OPT(FORCE),
 	  "take this node, or that one, out of the cluster; it must be empty", run_leave, 0 },
 	{ "timing", "[steady|fast]", 0, 1, OPT(KEEP_TOKEN),
 	  "show or change how long a network outage the cluster waits out", cluster_timing, 0 },

@@ -186,7 +186,7 @@ static int run_remove(struct cli *cli)
 			  "the cluster forgets it and its fence device; it cannot come back but "
 			  "by joining.");
 
-	return ret ? ret : show_gone(cli, METHOD_NODE_REMOVE, node_params(cli), cli->args[0],
+	return ret ? ret : show_gone(cli, METHOD_NODE_REMOVE, cli_forced(cli, node_params(cli)), cli->args[0],
 				    "is no node of the cluster any more");
 }
 
@@ -201,7 +201,7 @@ static int run_replace(struct cli *cli)
 		return ret;
 	snprintf(done, sizeof(done), "has been replaced by %s", cli->args[1]);
 	return show_gone(cli, METHOD_NODE_REPLACE,
-			json_pack("{s:s,s:s}", "node", cli->args[0], "successor", cli->args[1]),
+			cli_forced(cli, json_pack("{s:s,s:s}", "node", cli->args[0], "successor", cli->args[1])),
 			cli->args[0], done);
 }
 
@@ -223,9 +223,9 @@ const struct cli_verb cli_node_verbs[] = {
 	  0 },
 	{ "confirm-off", "NODE", 1, 1, OPT(YES),
 	  "your word that a lost node is switched off (asks first)", run_confirm_off, 0 },
-	{ "remove", "NODE", 1, 1, OPT(YES) | OPT(NO_WAIT),
+	{ "remove", "NODE", 1, 1, OPT(FORCE) | OPT(YES) | OPT(NO_WAIT),
 	  "forget a node that is gone for good (asks first)", run_remove, 0 },
-	{ "replace", "OLD NEW", 2, 2, OPT(YES) | OPT(NO_WAIT),
+	{ "replace", "OLD NEW", 2, 2, OPT(FORCE) | OPT(YES) | OPT(NO_WAIT),
 	  "let NEW vote in the place of OLD, which is gone for good (asks first)", run_replace, 0 },
 	{ 0 }
 };

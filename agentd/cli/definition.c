@@ -5,6 +5,7 @@
 #include "change.h"
 
 #include "base/saved.h"
+#include "hypervisor/spec_keys.h"
 #include "hypervisor/spec_place.h"
 
 #include <string.h>
@@ -23,10 +24,10 @@ json_t *definition_next(const json_t *guest)
 	return json_is_object(next) ? next : json_object_get(guest, "spec");
 }
 
-static int make_volume(struct cli *cli, const struct spec_disk *state, bool named,
-		       made_volumes *made)
+static int make_volume(struct cli *cli, const struct guest_spec *spec,
+		       const struct spec_disk *state, bool named, made_volumes *made)
 {
-	json_auto_t *there = NULL;
+	json_auto_t *there = NULL, *definition = spec_object_write(spec_keys, spec);
 	struct volume_name v;
 	int ret;
 
@@ -43,8 +44,8 @@ static int make_volume(struct cli *cli, const struct spec_disk *state, bool name
 	if (ret || there)
 		return ret;
 	return made_add(cli, made, METHOD_VOLUME_CREATE,
-			json_pack("{s:s, s:s, s:i}", "pool", v.pool, "name", v.name, "size",
-				  DEFINITION_STATE_BYTES));
+			made_beside(json_pack("{s:s, s:s, s:i}", "pool", v.pool, "name", v.name, "size",
+				  DEFINITION_STATE_BYTES), definition));
 }
 
 /* The agent finds the same names, by the same call. */
@@ -67,8 +68,8 @@ int definition_make_state(struct cli *cli, const struct guest_spec *spec, made_v
 	}
 	reply_clear(&r);
 	spec_inherit(whole, runs, next);
-	return make_volume(cli, &whole->uefi_vars, spec->uefi_vars.volume[0], made)
-		       ?: make_volume(cli, &whole->tpm_state, spec->tpm_state.volume[0], made);
+	return make_volume(cli, whole, &whole->uefi_vars, spec->uefi_vars.volume[0], made)
+		       ?: make_volume(cli, whole, &whole->tpm_state, spec->tpm_state.volume[0], made);
 }
 
 int definition_order(struct cli *cli, enum method method, json_t *given, struct reply *ret)

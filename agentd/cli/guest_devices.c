@@ -116,7 +116,7 @@ static int make_volume(struct change *c, const json_t *list, json_t *disk, uint6
 	json_object_set_new(params, "size", json_integer((json_int_t)bytes));
 	json_object_set_new(params, "sparse", json_boolean(cli_flag(c->cli, OPT_SPARSE)));
 	volume_add_format(c->cli, params);
-	return made_add(c->cli, &c->made, METHOD_VOLUME_CREATE, params);
+	return made_add(c->cli, &c->made, METHOD_VOLUME_CREATE, made_beside(params, c->spec));
 }
 
 static int name_volume(struct change *c, const char *word, json_t *drive)

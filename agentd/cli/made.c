@@ -112,6 +112,48 @@ int volume_delete(struct cli *cli, const struct volume_name *v)
 	return ret ?: await(cli, *v, volume_delete_look);
 }
 
+static void add_beside(json_t *params, const char *pool, const char *name)
+{
+	const char *before = cli_str(params, "beside");
+
+	if (*name)
+		json_object_set_new(params, "beside",
+				    json_sprintf("%s%s%s/%s", before, *before ? "," : "",
+						 *pool ? pool : "default", name));
+}
+
+static void add_drive(json_t *params, const json_t *drive)
+{
+	add_beside(params, cli_str(drive, "pool"), cli_str(drive, "volume"));
+}
+
+json_t *made_beside(json_t *params, const json_t *spec)
+{
+	const json_t *drive;
+	size_t i;
+
+	json_array_foreach(json_object_get(spec, "disks"), i, drive)
+		add_drive(params, drive);
+	json_array_foreach(json_object_get(spec, "cdroms"), i, drive)
+		add_drive(params, drive);
+	add_drive(params, json_object_get(spec, "uefi_vars"));
+	add_drive(params, json_object_get(spec, "tpm_state"));
+	return params;
+}
+
+/* A copy is made where its source is. An agent of an earlier release does not know "beside". */
+static int order_placed(struct cli *cli, const made_volumes *made, enum method method,
+			json_t *params)
+{
+	if (method == METHOD_VOLUME_CLONE)
+		return order(cli, method, params);
+	if (!json_object_get(params, "beside") && made->n)
+		add_beside(params, made->v[made->n - 1].pool, made->v[made->n - 1].name);
+	if (!json_object_get(params, "beside"))
+		add_beside(params, cli_str(params, "pool"), cli_str(params, "name"));
+	return cli_call_optional(cli, method, params, "beside");
+}
+
 int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *params)
 {
 	struct volume_name v = { 0 };
@@ -120,7 +162,7 @@ int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *pa
 	STRCPY(v.pool, cli_str(params, "pool"));
 	STRCPY(v.name, cli_str(params, "name"));
 	mask_endings(SIG_BLOCK);
-	ret = order(cli, method, params);
+	ret = order_placed(cli, made, method, params);
 	if (ret == 0) {
 		vec_push(made, v);
 		cli->n_made++;

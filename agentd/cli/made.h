@@ -11,7 +11,12 @@
 /* Zero-initialised is empty. */
 typedef VEC(struct volume_name) made_volumes;
 
-/* Orders a new volume by @method. @params, which are taken over, hold its "pool" and "name". */
+/* Asks in @params for a place where one node also reaches the volumes of the definition @spec. Returns @params. */
+json_t *made_beside(json_t *params, const json_t *spec);
+/*
+ * Orders a new volume by @method. @params, which are taken over, hold its "pool" and "name". It is
+ * placed beside those in @made.
+ */
 int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *params);
 /* Deletes the volumes if @exit_code says that the verb has failed, and frees the list. Returns @exit_code. */
 int made_end(struct cli *cli, made_volumes *made, int exit_code);

@@ -113,6 +113,26 @@ static const char *outcome(const struct reply *r, const char *node, const char *
 	return done;
 }
 
+/* A new array of the volumes that no other node reaches. */
+static json_t *fetch_staying(struct cli *cli, const char *node)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+
+	client_call(&cli->client, METHOD_NODE_SHOW, json_pack("{s:s}", "node", node), &r);
+	return json_incref(json_object_get(r.result, "only_here"));
+}
+
+static void name_staying(struct cli *cli, const char *node)
+{
+	json_auto_t *volumes = fetch_staying(cli, node);
+	const json_t *v;
+	size_t i;
+
+	json_array_foreach(volumes, i, v)
+		cli_error(cli, 0, "the only copy of %s/%s%s%s stays on %s", cli_str(v, "pool"), cli_str(v, "name"),
+			  *cli_str(v, "guest") ? " of guest " : "", cli_str(v, "guest"), node);
+}
+
 /* Orders it, and waits for it; @ordered and @done stand behind the node's name. */
 static int empty(struct cli *cli, const char *node, enum method method, json_t *params, const char *ordered, const char *done)
 {
@@ -133,6 +153,8 @@ static int empty(struct cli *cli, const char *node, enum method method, json_t *
 	if (ret == 0 && wait && !cli_bool(r.result, "alone")) {
 		reply_clear(&r);
 		ret = follow(&f, &r);
+		if (method == METHOD_NODE_DRAIN)
+			name_staying(cli, node);
 	}
 	if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s %s\n", node, wait ? outcome(&r, node, done) : ordered);

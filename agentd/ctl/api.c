@@ -277,13 +277,23 @@ const struct node *api_node(struct api *api, struct call *call)
 	return n;
 }
 
-bool api_is_arbiter(struct api *api)
+uint32_t api_own_node(const struct api *api)
 {
 	struct engine_status s;
-	const struct node *n;
 
 	engine_status(api->engine, &s);
-	n = model_node(engine_model(api->engine), s.node);
+	return s.node;
+}
+
+bool api_is_forced(const struct api *api, const struct call *call)
+{
+	return call->params.force && engine_model(api->engine)->level >= 9;
+}
+
+bool api_is_arbiter(struct api *api)
+{
+	const struct node *n = model_node(engine_model(api->engine), api_own_node(api));
+
 	return n && n->arbiter;
 }
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that change volumes which are there, copy them, and make images of them or them of images. */
 #include "api_priv.h"
+#include "placement.h"
 
 #include "base/mem.h"
 #include "base/url.h"
@@ -93,6 +94,18 @@ static bool is_iso(struct api *api, const struct command *c)
 	return engine_model(api->engine)->level >= 6 && len > 4 && !strncasecmp(c->text + len - 4, ".iso", 4);
 }
 
+/* False: the call is answered. */
+static bool can_import(struct api *api, struct call *call, const struct command *c)
+{
+	const struct placement wanted = { .pool = c->pool, .beside = call->params.beside, .asked = c->node, .only_asked = true };
+	struct err err;
+
+	if (!*wanted.beside || placement_choose(engine_model(api->engine), &wanted, &err))
+		return api_volume_name_ok(api, call, c->pool, c->name);
+	call_fail_err(call, &err);
+	return false;
+}
+
 /* The file is the asked node's: only that one can read or write it. */
 static void order_image(struct api *api, struct call *call, enum command_kind kind)
 {
@@ -119,7 +132,7 @@ static void order_image(struct api *api, struct call *call, enum command_kind ki
 	c.medium = kind == CMD_IMAGE_IMPORT && is_iso(api, &c);
 	if (c.medium)
 		STRCPY(c.format, "raw");
-	if (kind != CMD_IMAGE_IMPORT || api_volume_name_ok(api, call, c.pool, c.name))
+	if (kind != CMD_IMAGE_IMPORT || can_import(api, call, &c))
 		api_order(api, call, &c);
 }
 

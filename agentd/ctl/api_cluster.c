@@ -385,6 +385,7 @@ void api_cluster_leave(void *ctx, struct call *call)
 	if (!n)
 		return;
 	c = api_command(api, call, CMD_NODE_LEAVE);
+	c.force = api_is_forced(api, call);
 	c.node = n->id;
 	api_order(api, call, &c);
 }

@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "policy/shutdown.h"
+#include "policy/sites.h"
 
 #include <string.h>
 
@@ -41,6 +42,27 @@ static bool is_silent(const struct engine_status *s, uint32_t node)
 		if (s->ledger.silent[i] == node)
 			return true;
 	return false;
+}
+
+static void only_here_json(const struct model *m, const struct node *n, struct jsonw *j)
+{
+	struct map_iter it = { 0 };
+	const struct volume *v;
+
+	jsonw_key(j, "only_here");
+	jsonw_array(j);
+	while ((v = map_next(m->volumes, &it))) {
+		const struct guest *user = model_volume_user(m, v->pool, v->name);
+
+		if (!sites_only_on(m, v, n->id))
+			continue;
+		jsonw_object(j);
+		jsonw_kv_str(j, "guest", user ? user->name : NULL);
+		jsonw_kv_str(j, "name", v->name);
+		jsonw_kv_str(j, "pool", v->pool);
+		jsonw_object_end(j);
+	}
+	jsonw_array_end(j);
 }
 
 static void node_json(struct api *api, const struct node *n, bool whole, struct jsonw *j)
@@ -81,6 +103,7 @@ static void node_json(struct api *api, const struct node *n, bool whole, struct 
 		for (size_t i = 0; i < n->offers.n; i++)
 			jsonw_str(j, n->offers.v[i].word);
 		jsonw_array_end(j);
+		only_here_json(m, n, j);
 	}
 	jsonw_object_end(j);
 }
@@ -272,6 +295,7 @@ static void order_removal(struct api *api, struct call *call, const char *succes
 	if (!n)
 		return;
 	c = api_command(api, call, CMD_NODE_REMOVE);
+	c.force = api_is_forced(api, call);
 	c.node = n->id;
 	STRCPY(c.name, successor);
 	api_order(api, call, &c);

@@ -185,6 +185,7 @@ static void seen(void *ctx, const struct err *err, const struct volume_info *vol
 	} else if (!found) {
 		call_fail(call, REPLY_NOT_FOUND, "volume %s/%s: nothing of that name lies there: see 'domus pool check %s'", c.pool, c.name, c.pool);
 	} else {
+		c.node = engine_model(api->engine)->level >= 9 ? api_own_node(api) : 0;
 		c.size = found->size;
 		STRCPY(c.format, found->format);
 		STRCPY(c.from, found->base);

@@ -64,6 +64,10 @@ struct command api_command(struct api *api, const struct call *call, enum comman
 const struct guest *api_guest(struct api *api, struct call *call);
 const struct node *api_node(struct api *api, struct call *call);
 
+/* The id of the node that is asked. */
+uint32_t api_own_node(const struct api *api);
+/* The parameter force, for the member of that name in a command: false below level 9. */
+bool api_is_forced(const struct api *api, const struct call *call);
 /* The node that is asked votes and owns nothing. */
 bool api_is_arbiter(struct api *api);
 

@@ -4,19 +4,11 @@
 
 #include "base/hosts.h"
 
-static uint32_t own_node(const struct api *api)
-{
-	struct engine_status s;
-
-	engine_status(api->engine, &s);
-	return s.node;
-}
-
 static void order_here(struct api *api, struct call *call, enum command_kind kind)
 {
 	struct command c = api_command(api, call, kind);
 
-	c.node = own_node(api);
+	c.node = api_own_node(api);
 	c.size = call->params.size;
 	api_order(api, call, &c);
 }
@@ -43,7 +35,7 @@ void api_resource_migrate(void *ctx, struct call *call)
 			  call->params.address);
 		return;
 	}
-	c.node = to ? to->id : own_node(ctx);
+	c.node = to ? to->id : api_own_node(ctx);
 	c.size = call->params.size;
 	c.downtime_ms = (uint32_t)call->params.downtime_ms;
 	STRCPY(c.detail, call->params.address);
@@ -117,7 +109,7 @@ void api_resource_show(void *ctx, struct call *call)
 	jsonw_object(j);
 	jsonw_kv_str(j, "manager", manager_text(g->manager));
 	jsonw_kv_str(j, "name", g->name);
-	jsonw_kv_str(j, "place", place_of(m, g, own_node(api)));
+	jsonw_kv_str(j, "place", place_of(m, g, api_own_node(api)));
 	api_ready_json(j, g);
 	jsonw_kv_str(j, "reason", g->reasons.n ? g->reasons.v[g->reasons.n - 1].text : "");
 	jsonw_kv_str(j, "resource", g->resource.name[0] ? g->resource.name : NULL);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods about pools and volumes. */
 #include "api_priv.h"
+#include "placement.h"
 
 #include "policy/copies.h"
 #include "policy/sites.h"
@@ -277,13 +278,32 @@ static const char *format_for_sparse(const struct api *api, const struct command
 	return p && !strncmp(p->backend, "lvm", 3) ? "qcow2" : "";
 }
 
+/* False: the call is answered. */
+static bool place_beside(struct api *api, struct call *call, struct command *c)
+{
+	const struct placement wanted = { .pool = c->pool, .beside = call->params.beside, .asked = api_own_node(api) };
+	const struct model *m = engine_model(api->engine);
+	const struct pool *p = model_pool(m, c->pool);
+	const struct node *n;
+	struct err err;
+
+	if (!*wanted.beside || m->level < 9 || !p || !sites_differ(m, p))
+		return true;
+	n = placement_choose(m, &wanted, &err);
+	if (n)
+		c->node = n->id;
+	else
+		call_fail_err(call, &err);
+	return n;
+}
+
 void api_volume_create(void *ctx, struct call *call)
 {
 	struct command c = api_volume_command(ctx, call, CMD_VOLUME_CREATE);
 
 	if (c.sparse && !c.format[0])
 		STRCPY(c.format, format_for_sparse(ctx, &c));
-	if (api_volume_size_ok(call) && api_volume_name_ok(ctx, call, c.pool, c.name))
+	if (api_volume_size_ok(call) && api_volume_name_ok(ctx, call, c.pool, c.name) && place_beside(ctx, call, &c))
 		api_order(ctx, call, &c);
 }
 

@@ -29,6 +29,7 @@ struct params {
 	char keys[96];
 	bool usage;
 	char path[1024], verified_off[1024];
+	char beside[2048];
 	char id[96], digest[96];
 	char guest[PARAMS_NAME_MAX], snapshot[PARAMS_NAME_MAX], from[PARAMS_NAME_MAX], from_pool[PARAMS_NAME_MAX], to[PARAMS_NAME_MAX];
 	char format[8], wipe[16], sha256[65];

@@ -69,8 +69,9 @@ METHOD(CLUSTER_SET_TIMING, cluster_set_timing, "cluster.set-timing", OPERATE,
        "dry_run only checks",
        NEEDS(NAME, profile), MAY(BOOL, dry_run))
 METHOD(CLUSTER_LEAVE, cluster_leave, "cluster.leave", OPERATE,
-       "that node, or the one that is asked; goes on until node.list does not have it",
-       MAY(NODE, node))
+       "that node, or the one that is asked; goes on until node.list does not have it; force: "
+       "though it has the only copy of a volume",
+       MAY(NODE, node), MAY(BOOL, force))
 
 METHOD(UPDATE_BEGIN, update_begin, "update.begin", ROOT,
        "begins or resumes an update of the hosts (domus-update(7)); nodes: names, by commas; "
@@ -81,7 +82,8 @@ METHOD(UPDATE_CANCEL, update_cancel, "update.cancel", OPERATE,
 METHOD(UPDATE_SHOW, update_show, "update.show", READ, "UPDATE: the present one, or the last")
 
 METHOD(NODE_LIST, node_list, "node.list", READ, "[NODE]")
-METHOD(NODE_SHOW, node_show, "node.show", READ, "NODE", NEEDS(NODE, node))
+METHOD(NODE_SHOW, node_show, "node.show", READ,
+       "NODE and {only_here:[{pool, name, guest}]}: the volumes that no other node reaches", NEEDS(NODE, node))
 METHOD(NODE_DRAIN, node_drain, "node.drain", OPERATE, "its guests leave it, and it takes none",
        NEEDS(NODE, node), AS_OF, MAY(BOOL, with_disks))
 METHOD(NODE_ACTIVATE, node_activate, "node.activate", OPERATE, "ends a drain or a shutdown",
@@ -96,9 +98,12 @@ METHOD(NODE_FENCE, node_fence, "node.fence", OPERATE, "switches its power off by
 METHOD(NODE_CONFIRM_OFF, node_confirm_off, "node.confirm-off", OPERATE,
        "a person has seen that the lost node is off", NEEDS(NODE, node))
 METHOD(NODE_REMOVE, node_remove, "node.remove", OPERATE,
-       "of one that is gone for good; goes on until node.list does not have it", NEEDS(NODE, node))
+       "of one that is gone for good; goes on until node.list does not have it; force: as in "
+       "cluster.leave",
+       NEEDS(NODE, node), MAY(BOOL, force))
 METHOD(NODE_REPLACE, node_replace, "node.replace", OPERATE,
-       "the same, and the successor votes in its place", NEEDS(NODE, node), NEEDS(NAME, successor))
+       "the same, and the successor votes in its place", NEEDS(NODE, node), NEEDS(NAME, successor),
+       MAY(BOOL, force))
 METHOD(FACTS_SET, facts_set, "facts.set", OPERATE,
        "of a node or a guest: {name:text}, values as people write them: 2, true, [ssd, 10g], else "
        "a text; \"\" takes the fact away",
@@ -173,8 +178,10 @@ METHOD(VOLUME_LIST, volume_list, "volume.list", READ,
        MAY(NAME, guest))
 METHOD(VOLUME_CREATE, volume_create, "volume.create", OPERATE,
        "size in bytes; format: raw or qcow2; shared: for several guests at a time; ready when "
-       "volume.list says so",
-       POOL, NEEDS(NAME, name), SIZE, MAY(NAME, format), MAY(BOOL, sparse), MAY(BOOL, shared))
+       "volume.list says so; beside: POOL/NAME of volumes, by commas, that one node must reach "
+       "together with the new one",
+       POOL, NEEDS(NAME, name), SIZE, MAY(NAME, format), MAY(BOOL, sparse), MAY(BOOL, shared),
+       MAY(TEXT, beside))
 METHOD(VOLUME_DELETE, volume_delete, "volume.delete", OPERATE, "wipe: zero or discard", POOL,
        NEEDS(NAME, name), MAY(NAME, wipe))
 METHOD(VOLUME_RESIZE, volume_resize, "volume.resize", OPERATE, "to that many bytes", POOL,
@@ -202,8 +209,10 @@ METHOD(SNAPSHOT_CREATE, snapshot_create, "snapshot.create", OPERATE,
 METHOD(SNAPSHOT_DELETE, snapshot_delete, "snapshot.delete", OPERATE, "likewise", OF_SNAPSHOT)
 METHOD(SNAPSHOT_REVERT, snapshot_revert, "snapshot.revert", OPERATE, "likewise", OF_SNAPSHOT)
 METHOD(IMAGE_IMPORT, image_import, "image.import", ROOT,
-       "a new volume of a file on the node that is asked, or of a web server's", POOL,
-       NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), MAY(TEXT, sha256))
+       "a new volume of a file on the node that is asked, or of a web server's; beside: as in "
+       "volume.create",
+       POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), MAY(TEXT, sha256),
+       MAY(TEXT, beside))
 METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node that is asked",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format))
 

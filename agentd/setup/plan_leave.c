@@ -116,7 +116,10 @@ static int plan_cluster_exit(struct setup *s, steps *list, struct err *ret_err)
 	if (!json_is_true(
 		    json_object_get(find_in(s->status, "voters", "name", s->node), "arbiter")))
 		steps_run(list, "domus", "node", "drain", s->node);
-	steps_run(list, "domus", "cluster", "leave");
+	if (s->options[OPTION_FORCE])
+		steps_run(list, "domus", "cluster", "leave", "--force");
+	else
+		steps_run(list, "domus", "cluster", "leave");
 	return 0;
 }
 
@@ -196,7 +199,10 @@ int plan_forget(struct setup *s, struct err *ret_err)
 	s->change = conf_removal(&s->conf, node);
 	steps_call(list, lock_ring, "see that no other host joins or leaves");
 	if (find_in(s->status, "nodes", "name", name)) {
-		steps_run(list, "domus", "node", "remove", name, "--yes");
+		if (s->options[OPTION_FORCE])
+			steps_run(list, "domus", "node", "remove", name, "--yes", "--force");
+		else
+			steps_run(list, "domus", "node", "remove", name, "--yes");
 		warn_of_two(s);
 	}
 	steps_call(list, remove_entry, fmt("take %s out of every corosync.conf", name));

@@ -5,37 +5,22 @@
  * nothing; so the leader may change the voters' record at any later moment, and its successor too. */
 #include "apply_priv.h"
 
+#include "policy/sites.h"
+
 #include <string.h>
 
-/* So many names are told of what holds a node. */
-#define NAMES_MAX 4
-
-struct names {
-	struct buf text;
-	size_t n;
-};
-
-static void name_add(struct names *names, const char *before, const char *name)
-{
-	if (names->n++ >= NAMES_MAX)
-		return;
-	buf_str(&names->text, names->text.len ? ", " : "");
-	buf_str(&names->text, before);
-	buf_str(&names->text, name);
-}
-
-static void add_guests(const struct model *m, const struct node *n, struct names *names)
+static void add_guests(const struct model *m, const struct node *n, struct name_list *names)
 {
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
 	while ((g = map_next(m->guests, &it)))
 		if (guest_is_tied_to(g, n->id))
-			name_add(names, "guest ", g->name);
+			names_add(names, SAY("guest ", g->name));
 }
 
 /* Those for its guests are named by these. A volume's may be for a guest that has ended here since. */
-static void add_operations(const struct model *m, const struct node *n, struct names *names)
+static void add_operations(const struct model *m, const struct node *n, struct name_list *names)
 {
 	struct map_iter it = { 0 };
 	const struct operation *op;
@@ -45,33 +30,46 @@ static void add_operations(const struct model *m, const struct node *n, struct n
 
 		if (op->node != n->id || (g && guest_is_tied_to(g, n->id)))
 			continue;
-		name_add(names, SAY(op_kind_text(op->kind), " of "),
-			 op->volume[0] ? op->volume : model_node_name(m, op->victim));
+		names_add(names, SAY(op_kind_text(op->kind), " of ",
+				     op->volume[0] ? op->volume : model_node_name(m, op->victim)));
 	}
 }
 
-static void add_lock(const struct model *m, const struct node *n, struct names *names)
+static void add_lock(const struct model *m, const struct node *n, struct name_list *names)
 {
 	const struct pool *p = pool_locked_by(m, n);
 
 	if (p)
-		name_add(names, "the lock of pool ", p->name);
+		names_add(names, SAY("the lock of pool ", p->name));
 }
 
-/* What the node owns or works at, in words; the caller frees it. Empty: nothing holds it. */
-static struct buf holds(const struct model *m, const struct node *n)
+/* What the node owns or works at, in words. Empty: nothing holds it. */
+static struct line holds(const struct model *m, const struct node *n)
 {
-	struct names names = { 0 };
+	struct name_list names = { 0 };
 
 	add_guests(m, n, &names);
 	add_operations(m, n, &names);
 	add_lock(m, n, &names);
-	if (names.n > NAMES_MAX) {
-		buf_str(&names.text, " and ");
-		buf_u64(&names.text, names.n - NAMES_MAX);
-		buf_str(&names.text, " more");
-	}
-	return names.text;
+	return names_line(&names);
+}
+
+/* The node's disk is likely to be wiped afterwards. */
+static int check_volumes(const struct model *m, const struct node *n, const struct command *c,
+			 struct err *ret_err)
+{
+	struct map_iter it = { 0 };
+	struct name_list names = { 0 };
+	const struct volume *v;
+
+	while (m->level >= 9 && !c->force && (v = map_next(m->volumes, &it)))
+		if (sites_only_on(m, v, n->id))
+			names_add(&names, SAY(v->pool, "/", v->name));
+	if (!names.n)
+		return 0;
+	return err_set(ret_err, -EBUSY,
+		       "%s has the only copy of %s; move or back up the data first, or add --force",
+		       n->name, names_line(&names).text);
 }
 
 static bool stays(const struct node *n, const struct node *leaver)
@@ -112,11 +110,11 @@ static int check_rest(const struct model *m, const struct node *leaver, struct e
 static int check_free(const struct model *m, const struct node *n, const char *hint,
 		      struct err *ret_err)
 {
-	_cleanup_(buf_free) struct buf held = holds(m, n);
+	struct line held = holds(m, n);
 
-	if (held.len)
+	if (held.text[0])
 		return err_set(ret_err, -EBUSY, "%s stays: it has %s: %s", n->name,
-			       buf_cstr(&held), hint);
+			       held.text, hint);
 	if (n->fence_wanted || n->fence_operation)
 		return err_set(ret_err, -EBUSY, "%s stays: it is being fenced", n->name);
 	return 0;
@@ -164,7 +162,7 @@ int apply_node_leave(struct model *m, const struct command *c, struct err *ret_e
 		return ret_err->code;
 	if (n->going)
 		return 0;
-	rc = check_leave(m, n, ret_err);
+	rc = check_leave(m, n, ret_err) ?: check_volumes(m, n, c, ret_err);
 	if (rc < 0)
 		return rc;
 	goes(m, n, GOING_LEAVES, c, "leaves the cluster");
@@ -218,7 +216,7 @@ int apply_node_remove(struct model *m, const struct command *c, struct err *ret_
 		return ret_err->code;
 	rc = c->name[0] ? check_successor(m, n, c->name, ret_err) : 0;
 	if (rc == 0 && !n->going)
-		rc = check_remove(m, n, ret_err);
+		rc = check_remove(m, n, ret_err) ?: check_volumes(m, n, c, ret_err);
 	if (rc < 0)
 		return rc;
 	if (n->going == GOING_LEAVES ||

@@ -252,7 +252,7 @@ static int check_new(const struct model *m, const struct command *c, struct err 
 }
 
 /* Its record, of which nobody knows yet. */
-static struct volume *volume_of(const struct model *m, const struct command *c, uint64_t size)
+static struct volume *volume_of(struct model *m, const struct command *c, uint64_t size)
 {
 	struct volume *v = mem_new(struct volume);
 
@@ -264,6 +264,8 @@ static struct volume *volume_of(const struct model *m, const struct command *c, 
 	v->medium = c->medium;
 	v->shared = c->shared || c->medium ? m->index : 0;
 	v->size = size;
+	if (m->level >= 9 && c->node)
+		volume_found_at(m, v, c->node);
 	return v;
 }
 
