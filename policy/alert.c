@@ -26,6 +26,10 @@ static const char *const alert_kind_names[ALERT_KIND_MAX] = {
 	[ALERT_FROZEN] = "frozen",
 	[ALERT_UPDATE_STOPPED] = "update-stopped",
 	[ALERT_CPU_FLAGS] = "cpu-flags",
+	[ALERT_GUEST_DOWN] = "guest-down",
+	[ALERT_GUEST_NOT_READY] = "guest-not-ready",
+	[ALERT_GUEST_UP] = "guest-up",
+	[ALERT_GUESTS_BACK] = "guests-back",
 };
 TABLE_DEFINE(alert_kind, enum alert_kind, ALERT_KIND_MAX)
 

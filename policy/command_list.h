@@ -295,3 +295,6 @@ COMMAND(REPORT_WATCHDOG, report_watchdog, "report-watchdog", 9,
 	"node epoch ok name size total_ms text")
 /* executors; ok: the process of that epoch holds its image locks */
 COMMAND(REPORT_LOCKS, report_locks, "report-locks", 9, "name epoch ok")
+
+/* people; as SNAPSHOT_REVERT; guest: the definition that goes with the snapshot of index `epoch` */
+COMMAND(GUEST_REVERT, guest_revert, "guest-revert", 9, "name detail guest epoch")

@@ -231,6 +231,13 @@ struct memory {
 	offers host, dropped;		/* live_host and the dropped flags of its process; none: not known. Since level 9 */
 };
 
+/* A snapshot of a whole guest (policy/snapshot.h). Since level 9. */
+struct guest_snapshot {
+	char name[MODEL_NAME_MAX];
+	uint64_t index;			/* at which it was ordered; its volumes' snapshots have the same */
+	struct guest *definition;	/* owned; of that moment */
+};
+
 struct guest {
 	char name[MODEL_NAME_MAX];
 	struct id uuid;
@@ -276,6 +283,7 @@ struct guest {
 	struct template_origin origin;		/* since level 8 */
 	struct memory *saving, *saved, *loading;	/* owned; at most one is set: during OP_SAVE, up to the next grant, during OP_START */
 	VEC(struct memory) memories;	/* of its snapshots */
+	VEC(struct guest_snapshot) snapshots;
 	char save_failed[MODEL_TEXT_MAX];
 	struct backups *backups;	/* owned; NULL: none was ever wanted */
 	uint64_t operation;		/* the one under way for it, 0: none */
@@ -297,6 +305,7 @@ struct guest {
 	uint32_t frozen_on;		/* the node that lost it by expiry (guard_left_frozen); since level 7 */
 	uint64_t unlocked;		/* epoch of a process that runs without image locks (guard_lacks_locks); since level 9 */
 	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */
+	struct downtime downtime;
 	VEC(struct reason) reasons;	/* the newest last */
 };
 
@@ -402,6 +411,7 @@ struct snapshot {
 	char name[MODEL_NAME_MAX];
 	uint64_t size;			/* of the volume, bytes */
 	int64_t time_us;		/* ledger time at which it was there */
+	uint64_t index;			/* at which it was ordered; since level 9 */
 };
 #define MODEL_SNAPSHOTS_MAX 64		/* of a volume */
 
@@ -524,6 +534,7 @@ struct volume_task {
 	uint32_t node;			/* who alone sees @file, in which life; 0: any node can do it */
 	struct id incarnation;
 	enum wipe wipe;			/* DELETE */
+	uint64_t index;			/* at which it was ordered; since level 9 */
 };
 
 /*
@@ -683,6 +694,7 @@ const struct volume *model_busy_volume(const struct model *m, const struct guest
 const struct volume *model_thin_copy(const struct model *m, const struct volume *v);
 const struct snapshot *volume_snapshot(const struct volume *v, const char *name);
 void volume_free(void *v);
+typedef VEC(struct volume *) volume_list;
 /* A guest's definitions, counted from 0: the guest itself comes first. NULL behind the last. */
 const struct guest *guest_definition(const struct guest *g, size_t i);
 /* Whether a process of the guest may have this volume open. */

@@ -28,7 +28,11 @@ enum alert_kind {
 	ALERT_CUT_OFF,
 	ALERT_FROZEN,
 	ALERT_UPDATE_STOPPED, /* since level 8 */
-	ALERT_CPU_FLAGS,      /* since level 9 */
+	ALERT_CPU_FLAGS,      /* since level 9, as all that follow */
+	ALERT_GUEST_DOWN,
+	ALERT_GUEST_NOT_READY,
+	ALERT_GUEST_UP,
+	ALERT_GUESTS_BACK,
 	ALERT_KIND_MAX,
 	ALERT_KIND_INVALID = -1
 };
@@ -41,6 +45,17 @@ struct alert {
 	uint64_t index;
 	uint32_t node; /* of a test: the node that is to send it */
 	char subject[MODEL_NAME_MAX], text[MODEL_TEXT_MAX];
+};
+
+enum downtime_kind { DOWNTIME_NONE, DOWNTIME_DOWN, DOWNTIME_UNREADY, DOWNTIME_KIND_MAX };
+const char *downtime_kind_text(int kind);
+
+/* A guest that should run does not, or is not ready (apply/downtime.c). Since level 9. */
+struct downtime {
+	enum downtime_kind kind;
+	int64_t since_us;
+	bool alerted;
+	uint32_t lost_on; /* a node-lost alert has named it; 0 once all guests of that node are back */
 };
 
 /* What one recipient has yet to hear (policy/alert.h). */

@@ -156,6 +156,27 @@ static const struct field memory_rows[] = {
 };
 const struct record_type memory_record = RECORD(memory, memory_rows);
 
+static const struct field guest_snapshot_rows[] = {
+	ROW(1, OPTION, guest_snapshot, definition, .of = &definition_record),
+	ROW(2, U64, guest_snapshot, index, ALWAYS),
+	TEXT(3, guest_snapshot, name, ALWAYS),
+};
+
+static bool snapshots_are_defined(const void *list, size_t n)
+{
+	const struct guest_snapshot *s = list;
+
+	for (size_t i = 0; i < n; i++)
+		if (!s[i].definition)
+			return false;
+	return true;
+}
+
+const struct record_type guest_snapshot_record = { sizeof(struct guest_snapshot),
+						   guest_snapshot_rows,
+						   ARRAY_SIZE(guest_snapshot_rows),
+						   snapshots_are_defined };
+
 static const struct field guest_rows[] = {
 	ROW(230, OPTION, guest, backups, .of = &backups_record, .since = 6),
 	ROW(181, U32, guest, balloon_mib, .since = 6),
@@ -166,6 +187,10 @@ static const struct field guest_rows[] = {
 	TEXT(182, guest, cpu, .since = 6),
 	ROW(188, U64, guest, defined, .since = 6),
 	ENUM(12, guest, desired, DESIRED_MAX, desired_text, ALWAYS),
+	ROW(50, BOOL, guest, downtime.alerted, .since = 9),
+	ENUM(51, guest, downtime.kind, DOWNTIME_KIND_MAX, downtime_kind_text, .since = 9),
+	ROW(52, U32, guest, downtime.lost_on, .since = 9),
+	ROW(53, I64, guest, downtime.since_us, .since = 9),
 	LIST(244, guest, dropped, MODEL_OFFERS_MAX, offer_record, .since = 9),
 	LIST(150, guest, facts, FACTS_MAX, fact_record, .show = show_facts),
 	LIST(151, guest, failures, FAILURES_MAX, failure_record, ALWAYS),
@@ -244,6 +269,7 @@ static const struct field guest_rows[] = {
 	TEXT(233, guest, save_failed, .since = 6),
 	ROW(234, OPTION, guest, saved, .of = &memory_record, .since = 6),
 	ROW(235, OPTION, guest, saving, .of = &memory_record, .since = 6),
+	LIST(54, guest, snapshots, MODEL_SNAPSHOTS_MAX, guest_snapshot_record, .since = 9),
 	ROW(156, STRING, guest, spec, .max = COMMAND_SPEC_MAX, ALWAYS),
 	ROW(180, U32, guest, spec_level, .since = 6),
 	ENUM(14, guest, state, GUEST_STATE_MAX, guest_state_text, ALWAYS),
@@ -409,6 +435,7 @@ static const struct field pool_rows[] = {
 const struct record_type pool_record = RECORD(pool, pool_rows);
 
 static const struct field snapshot_rows[] = {
+	ROW(50, U64, snapshot, index, .since = 9),
 	TEXT(1, snapshot, name, ALWAYS),
 	ROW(2, U64, snapshot, size, ALWAYS),
 	ROW(3, I64, snapshot, time_us, ALWAYS),
@@ -422,6 +449,7 @@ static const struct field task_rows[] = {
 	TEXT(4, volume_task, from, ALWAYS),
 	TEXT(13, volume_task, from_pool, ALWAYS),
 	ROW(11, ID, volume_task, incarnation, ALWAYS),
+	ROW(50, U64, volume_task, index, .since = 9),
 	ENUM(1, volume_task, kind, OP_KIND_MAX, op_kind_text, ALWAYS),
 	TEXT(3, volume_task, name, ALWAYS),
 	ROW(10, U32, volume_task, node, ALWAYS),

@@ -15,4 +15,6 @@ extern const struct record_type definition_record, offer_record;
 extern const struct record_type backups_record, memory_record, fencing_record;
 extern const struct record_type template_version_record;
 
+extern const struct record_type guest_snapshot_record;
+
 #endif

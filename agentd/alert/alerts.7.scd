@@ -31,12 +31,16 @@ Each call has 30 s. Then the program is killed with its process group.
 
 ```
 node-lost       it left the ring, or its agent is away for 30 s;
-                not after an orderly shutdown
+                it names the node's guests; not after an orderly shutdown
 node-off        a device, a person, the guard or a reboot proves its end
 node-back       after node-lost
+guests-back     all guests of a lost node run again
 fencing-failed  once for each node that tries, and each cause
 fence-device    it is silent or unfit, or unfencing failed
 unguarded       the guard is on, but the node is not armed
+guest-down      it should run, and has not for 60 s
+guest-not-ready it has guest_agent, and has not been ready for 5 min
+guest-up        after guest-down or guest-not-ready
 guest-given-up  it is held until a person acts
 guest-crashed   its process died, its kernel panicked, or it hung
 guest-hung      its agent is silent, and on_silence is report

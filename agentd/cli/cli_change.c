@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Changing volumes that are there; domus snapshot; domus image. */
 #include "made.h"
+#include "guest_snapshot.h"
 #include "guest_verbs.h"
 #include "show.h"
 #include "volume.h"
@@ -173,45 +174,22 @@ static int run_list(struct cli *cli)
 	return ret;
 }
 
-/* All volumes of the guest, each as volume_change_look sees it. */
-static enum verdict guest_look(struct follow *f, const struct reply *r, struct buf *text)
-{
-	enum verdict worst = FOLLOW_DONE;
-	json_t *volume;
-	size_t i;
-
-	json_array_foreach(r->result, i, volume) {
-		struct volume_name v;
-
-		if (!volume_is_of(volume, f->cli->args[0]) || STRCPY(v.pool, cli_str(volume, "pool")) < 0 ||
-		    STRCPY(v.name, cli_str(volume, "name")) < 0)
-			continue;
-		f->ctx = &v;
-		f->name = v.name;
-		buf_clear(text);
-		worst = volume_change_look(f, r, text);
-		f->ctx = NULL;
-		f->name = f->cli->args[0];
-		if (worst != FOLLOW_DONE)
-			break;
-	}
-	return worst;
-}
-
 static int snapshot(struct cli *cli, enum method method, const char *done)
 {
-	struct volume_name v = { 0 };
-	bool is_volume = strchr(cli->args[0], '/');
+	struct volume_name v;
 	json_t *params;
-	int ret = is_volume ? volume_name_in(cli, cli->args[0], &v) : 0;
+	int ret;
 
+	if (!strchr(cli->args[0], '/'))
+		return guest_snapshot(cli, method);
+	ret = volume_name_in(cli, cli->args[0], &v) ?: cli_connect(cli);
 	if (ret)
 		return ret;
-	params = is_volume ? volume_params(&v) : json_pack("{s:s}", "guest", cli->args[0]);
+	params = volume_params(&v);
 	json_object_set_new(params, "snapshot", json_string(cli->args[1]));
-	if (!is_volume)
-		snprintf(v.name, sizeof(v.name), "%.63s", cli->args[0]);
-	return volume_order(cli, method, params, &v, done, is_volume ? volume_change_look : guest_look);
+	if (method == METHOD_SNAPSHOT_REVERT && has_saved_guest(cli, &v))
+		done = "is reverted, so the saved memory of its guest is deleted";
+	return volume_order(cli, method, params, &v, done, volume_change_look);
 }
 
 static int run_take(struct cli *cli)
@@ -236,7 +214,7 @@ const struct cli_verb cli_snapshot_verbs[] = {
 	{ "list", "[" WHOSE "]", 0, 1, OPT(CURRENT), "what was kept, and when", run_list, 0 },
 	{ "create", WHOSE " NAME", 2, 2, OPT(NO_WAIT) | OPT(WITH_MEMORY), "keep what its disks hold at this moment", run_take, 0 },
 	{ "delete", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "delete a snapshot", run_forget, 0 },
-	{ "revert", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "put the disks back to a snapshot; later writes are lost", run_revert, 0 },
+	{ "revert", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "put disks and definition back to a snapshot; later writes are lost", run_revert, 0 },
 	{ 0 }
 };
 

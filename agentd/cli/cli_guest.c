@@ -275,15 +275,6 @@ static int run_create(struct cli *cli)
 	return ret ? ret : start(cli, name);
 }
 
-static int run_undefine(struct cli *cli)
-{
-	char done[128];
-
-	snprintf(done, sizeof(done), "%s is no more; its volumes are kept", cli->args[0]);
-	return cli_order(cli, METHOD_GUEST_UNDEFINE, cli_forced(cli, json_pack("{s:s}", "name", cli->args[0])),
-			 done);
-}
-
 static int run_clear(struct cli *cli)
 {
 	char done[128];
@@ -348,7 +339,7 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "define", "FILE|-", 1, 1, OPT(FORCE) | OPT(DRY_RUN) | FOREIGN_OPTIONS,
 	  "make a guest, or change a stopped one: JSON, xl, libvirt, Proxmox, .vmx, OVF", run_define, 0 },
 	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE) | FOREIGN_OPTIONS, "define and start", run_create, 0 },
-	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(FORCE), "forget a guest that is stopped", run_undefine, 0 },
+	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(FORCE), "forget a guest that is stopped", guest_undefine, 0 },
 	{ "start", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "let it run, on the best node", run_start,
 	  0 },
 	{ "stop", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "ask it to power off; then end it",

@@ -25,6 +25,15 @@ int volume_name_in(struct cli *cli, const char *arg, struct volume_name *ret)
 	return 0;
 }
 
+struct volume_name volume_name_of(const json_t *object)
+{
+	struct volume_name v = { 0 };
+
+	STRCPY(v.pool, cli_str(object, "pool"));
+	STRCPY(v.name, cli_str(object, "name"));
+	return v;
+}
+
 const json_t *volume_find(const json_t *list, const struct volume_name *v)
 {
 	json_t *volume;
@@ -123,10 +132,10 @@ enum verdict volume_delete_look(struct follow *f, const struct reply *r, struct 
 	return FOLLOW_FAILED;
 }
 
-/* Asks only for the volume @v; a @v without a pool names a guest, and stands for its volumes. */
+/* Asks only for the volume @v. */
 static int follow_volume(struct follow *f, const struct volume_name *v, struct reply *ret)
 {
-	json_t *filter = v->pool[0] ? volume_params(v) : json_pack("{s:s}", "guest", v->name);
+	json_t *filter = volume_params(v);
 	int rc;
 
 	f->filter = filter;
@@ -162,7 +171,7 @@ int volume_order(struct cli *cli, enum method method, json_t *params, struct vol
 
 		cli_print_json(cli, &r, volume ? volume : r.result);
 	} else if (ret == 0) {
-		fprintf(cli->io->out, "%s%s%s %s\n", v->pool, *v->pool ? "/" : "", v->name,
+		fprintf(cli->io->out, "%s/%s %s\n", v->pool, v->name,
 			cli_flag(cli, OPT_NO_WAIT) ? "is ordered" : done);
 	}
 	reply_clear(&r);

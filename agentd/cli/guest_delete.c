@@ -59,7 +59,8 @@ static int list_own(struct cli *cli, const json_t *guest, made_volumes *own, str
 		if (used ? !is_own(guest, used, volume)
 			 : !is_left_of(cli_str(guest, "name"), volume))
 			continue;
-		buf_printf(names, "%s%s/%s", own->n ? ", " : "", v.pool, v.name);
+		buf_printf(names, "%s%s/%s%s", own->n ? ", " : "", v.pool, v.name,
+			   json_array_size(json_object_get(volume, "snapshots")) ? " and its snapshots" : "");
 		vec_push(own, v);
 		ret = check_free(cli, all.result, &v);
 	}
@@ -77,13 +78,42 @@ static int ask(struct cli *cli, const struct buf *names)
 	return cli_error(cli, EXIT_REFUSED, "guest delete: %s stays", cli->args[0]);
 }
 
-static int delete_all(struct cli *cli, const made_volumes *own, const struct buf *names)
+static void name_memory(struct cli *cli, const json_t *guest)
+{
+	const json_t *kept;
+	size_t i;
+
+	if (json_object_get(guest, "saved"))
+		cli_error(cli, 0, "deleted the saved memory of %s", cli->args[0]);
+	json_array_foreach(json_object_get(guest, "memories"), i, kept)
+		cli_error(cli, 0, "deleted the memory of snapshot \"%s\" of %s",
+			  cli_str(kept, "snapshot"), cli->args[0]);
+}
+
+int guest_undefine(struct cli *cli)
+{
+	_cleanup_(reply_clear) struct reply before = { 0 };
+	json_auto_t *params = json_pack("{s:s}", "name", cli->args[0]);
+	char done[128];
+	int ret = cli_call(cli, METHOD_GUEST_SHOW, json_copy(params), &before);
+
+	snprintf(done, sizeof(done), "%s is no more; its volumes are kept", cli->args[0]);
+	ret = ret ?: cli_order(cli, METHOD_GUEST_UNDEFINE, cli_forced(cli, json_incref(params)), done);
+	if (ret == 0)
+		name_memory(cli, before.result);
+	return ret;
+}
+
+static int delete_all(struct cli *cli, const json_t *guest, const made_volumes *own,
+		      const struct buf *names)
 {
 	struct reply r;
 	int refused = cli_call(cli, METHOD_GUEST_UNDEFINE,
 			       cli_forced(cli, json_pack("{s:s}", "name", cli->args[0])), &r);
 	int ret = refused;
 
+	if (!refused)
+		name_memory(cli, guest);
 	for (size_t i = 0; !refused && i < own->n; i++)
 		ret = volume_delete(cli, &own->v[i]) ?: ret;
 	if (ret && !refused)
@@ -110,7 +140,7 @@ int guest_delete(struct cli *cli)
 	if (ret == 0 && cli_flag(cli, OPT_DISKS))
 		ret = list_own(cli, r.result, &own, &names) ?: ask(cli, &names);
 	if (ret == 0)
-		ret = delete_all(cli, &own, &names);
+		ret = delete_all(cli, r.result, &own, &names);
 	vec_free(&own);
 	reply_clear(&r);
 	return ret;

@@ -11,6 +11,8 @@ struct volume_name {
 
 /* "[POOL/]NAME": the pool is "default" unless it is given. 0, or the exit code. */
 int volume_name_in(struct cli *cli, const char *arg, struct volume_name *ret);
+/* Of an object with "pool" and "name". */
+struct volume_name volume_name_of(const json_t *object);
 const json_t *volume_find(const json_t *list, const struct volume_name *v);
 
 typedef enum verdict volume_look_fn(struct follow *f, const struct reply *r, struct buf *text);

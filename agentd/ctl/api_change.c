@@ -53,37 +53,6 @@ void api_volume_forget(void *ctx, struct call *call)
 	api_order(ctx, call, &c);
 }
 
-static void order_snapshot(struct api *api, struct call *call, enum command_kind kind)
-{
-	struct command c = api_volume_command(api, call, kind);
-
-	if (!call->params.name[0] == !call->params.guest[0]) {
-		call_fail(call, REPLY_BAD_REQUEST, "either \"name\" (of a volume) or \"guest\" is wanted");
-		return;
-	}
-	if (call->params.guest[0]) {
-		c.pool[0] = '\0';
-		STRCPY(c.name, call->params.guest);
-	}
-	STRCPY(c.detail, call->params.snapshot);
-	api_order(api, call, &c);
-}
-
-void api_snapshot_create(void *ctx, struct call *call)
-{
-	order_snapshot(ctx, call, CMD_SNAPSHOT_CREATE);
-}
-
-void api_snapshot_delete(void *ctx, struct call *call)
-{
-	order_snapshot(ctx, call, CMD_SNAPSHOT_DELETE);
-}
-
-void api_snapshot_revert(void *ctx, struct call *call)
-{
-	order_snapshot(ctx, call, CMD_SNAPSHOT_REVERT);
-}
-
 /* Without a format the file's name decides, as soon as all agents know ISOs. */
 static bool is_iso(struct api *api, const struct command *c)
 {

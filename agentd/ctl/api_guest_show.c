@@ -262,6 +262,7 @@ void api_guest_show(void *ctx, struct call *call)
 	jsonw_kv_u64(j, "operation", g->operation);
 	api_reasons_json(j, m, g);
 	jsonw_kv_u64(j, "revision", g->revision);
+	api_snapshots_json(j, m, g);
 	jsonw_key(j, "spec");
 	jsonw_raw(j, g->spec ? g->spec : "null");
 	jsonw_kv_u64(j, "stop_timeout_s", g->stop_timeout_s);

@@ -91,6 +91,8 @@ void api_facts_json(struct jsonw *j, const facts *list);
 
 /* The keys "saved", "memories" and "save_failed", where there are any. */
 void api_memory_json(struct jsonw *j, const struct guest *g);
+/* The key "snapshots", if it has any that know their volumes. */
+void api_snapshots_json(struct jsonw *j, const struct model *m, const struct guest *g);
 /* The key "backups", if any was ever wanted. */
 void api_backups_json(struct jsonw *j, const struct guest *g);
 void api_alert_alarms(const struct model *m, struct jsonw *j);

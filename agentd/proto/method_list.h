@@ -202,12 +202,13 @@ METHOD(VOLUME_ADOPT, volume_adopt, "volume.adopt", ROOT,
 METHOD(VOLUME_FORGET, volume_forget, "volume.forget", OPERATE,
        "it is no volume any more; what lies in the pool stays", POOL, NEEDS(NAME, name))
 METHOD(SNAPSHOT_CREATE, snapshot_create, "snapshot.create", OPERATE,
-       "of a volume, or of all that a guest writes. Like all changes of a volume it goes on until "
+       "of a volume, or of all that only this guest writes. Like all changes of a volume it goes on until "
        "`doing` is null; then `reason` says why it was not done, "
        "or nothing",
        OF_SNAPSHOT)
 METHOD(SNAPSHOT_DELETE, snapshot_delete, "snapshot.delete", OPERATE, "likewise", OF_SNAPSHOT)
-METHOD(SNAPSHOT_REVERT, snapshot_revert, "snapshot.revert", OPERATE, "likewise", OF_SNAPSHOT)
+METHOD(SNAPSHOT_REVERT, snapshot_revert, "snapshot.revert", OPERATE,
+       "likewise; a guest also gets the definition of that moment", OF_SNAPSHOT)
 METHOD(IMAGE_IMPORT, image_import, "image.import", ROOT,
        "a new volume of a file on the node that is asked, or of a web server's; beside: as in "
        "volume.create",
@@ -223,7 +224,7 @@ METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
        "GUEST and {home, together:[guest], uuid, revision, spec, epoch, facts, volumes, reasons, "
        "next_spec, layout, default_cpu, next_default_cpu, lacking:[{node, what}], changing, "
        "change_failed, "
-       "failures, stop_timeout_s, "
+       "failures, stop_timeout_s, snapshots?:[{name, volumes:[{pool, name}]}], "
        "operation, domain, last_move}, where last_move is null or "
        "{from, to, total_ms, downtime_ms, index, time_us} of the last migration that succeeded",
        NEEDS(NAME, name))

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Alerts as they are raised, and the commands about their recipients. */
 #include "apply_priv.h"
+#include "downtime.h"
 
 #include "policy/alert.h"
 #include "policy/watchdog.h"
@@ -45,17 +46,27 @@ static bool is_newly_missed(const struct model *m, const struct node *n, int64_t
 	       node_matters(m, n);
 }
 
+static void raise_lost(struct model *m, const struct node *n)
+{
+	struct line guests = downtime_node_lost(m, n);
+
+	if (guests.text[0])
+		alert_raise(m, ALERT_NODE_LOST, n->name, SAY("it had ", guests.text, "; ", apply_lost_text(m, n).text));
+	else if (node_matters(m, n))
+		alert_raise(m, ALERT_NODE_LOST, n->name, apply_lost_text(m, n).text);
+	else
+		alert_raise(m, ALERT_NODE_LOST, n->name, SAY(n->name, " is ", node_state_text(n->state), ", and had no guests"));
+}
+
 void alert_follow_node(struct model *m, struct node *n)
 {
 	if (n->missed && node_online(n)) {
 		n->missed = false;
 		alert_raise(m, ALERT_NODE_BACK, n->name, "the node is back");
+		downtime_node_back(m, n);
 	} else if (m->recipients.n && is_newly_missed(m, n, m->time_us)) {
 		n->missed = true;
-		alert_raise(m, ALERT_NODE_LOST, n->name,
-			    node_matters(m, n) ? apply_lost_text(m, n).text
-					       : SAY(n->name, " is ", node_state_text(n->state),
-						     ", and had no guests"));
+		raise_lost(m, n);
 	}
 }
 
@@ -71,7 +82,7 @@ bool alert_is_due(const struct model *m, int64_t now_us)
 	while (m->recipients.n && (n = map_next(m->nodes, &it)))
 		if (is_newly_missed(m, n, now_us))
 			return true;
-	return false;
+	return m->recipients.n && downtime_is_due(m, now_us);
 }
 
 int apply_alert_due(struct model *m, const struct command *c, struct err *ret_err)
@@ -85,6 +96,7 @@ int apply_alert_due(struct model *m, const struct command *c, struct err *ret_er
 		mailbox_sum_up(&r->box, m->time_us);
 	while ((n = map_next(m->nodes, &it)))
 		alert_follow_node(m, n);
+	downtime_raise(m);
 	return 0;
 }
 

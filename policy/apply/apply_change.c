@@ -38,7 +38,10 @@ static const struct guest *runs_with(const struct model *m, const struct volume 
 
 static int check_resize(const struct model *m, const struct volume *v, const struct command *c, struct err *ret_err)
 {
-	(void)m;
+	const struct guest *user = model_volume_user(m, v->pool, v->name);
+
+	if (user && memory_refuse_loss(m, user, ret_err) < 0)
+		return -EBUSY;
 	if (c->size < v->size)
 		return refuse(v, -EINVAL, "it is larger than that, and is never made smaller", ret_err);
 	return c->size % 512 || c->size > INT64_MAX ? refuse(v, -EINVAL, "that is no size for a disk", ret_err) : 0;
@@ -115,7 +118,7 @@ static void renamed(struct model *m, struct volume *v, const struct volume_task 
 
 static void kept(struct model *m, struct volume *v, const struct volume_task *t)
 {
-	struct snapshot s = { .size = v->size, .time_us = m->time_us };
+	struct snapshot s = { .size = v->size, .time_us = m->time_us, .index = t->index };
 
 	STRCPY(s.name, t->name);
 	vec_push(&v->snapshots, s);
@@ -203,10 +206,8 @@ static int check_one(const struct model *m, const struct volume *v, const struct
 	return rc < 0 ? rc : k->check(m, v, c, ret_err);
 }
 
-typedef VEC(struct volume *) volumes;
-
 /* One volume, or all that a guest writes. */
-static int find_all(const struct model *m, const struct command *c, volumes *ret, struct err *ret_err)
+static int find_all(const struct model *m, const struct command *c, volume_list *ret, struct err *ret_err)
 {
 	const struct guest *g = c->pool[0] ? NULL : apply_find_guest(m, c->name, ret_err);
 	struct volume *v = c->pool[0] ? apply_find_volume(m, c->pool, c->name, ret_err) : NULL;
@@ -246,8 +247,26 @@ static void order(struct model *m, struct volume *first, enum op_kind kind, cons
 		STRCPY(op->guest, g->name);
 }
 
-static int change_all(struct model *m, const volumes *all, const struct change *k, const struct command *c, struct err *ret_err)
+static void give_task(struct model *m, struct volume *v, const struct change *k, const struct command *c)
 {
+	v->task = task_of(k, c);
+	v->task->index = m->level >= 9 ? m->index : 0;
+	lookup_update_volume(m, v);
+	v->revision = m->index;
+	v->reason[0] = '\0';
+	memory_disk_changes(m, v);
+	if (m->level >= 5 && c->reason[0])
+		tell(m, v, apply_wanted(c, SAY("begins ", op_kind_text(k->op), c->detail[0] ? " " : "", c->detail)).text);
+}
+
+void change_volume_later(struct model *m, struct volume *v, const struct command *c)
+{
+	give_task(m, v, change_by(c->kind, OP_KIND_INVALID), c);
+}
+
+int change_volumes(struct model *m, const volume_list *all, const struct command *c, struct err *ret_err)
+{
+	const struct change *k = change_by(c->kind, OP_KIND_INVALID);
 	struct volume *const *v;
 	const struct guest *g;
 	struct owner at;
@@ -263,25 +282,20 @@ static int change_all(struct model *m, const volumes *all, const struct change *
 		return rc;
 	order(m, all->v[0], k->op, &at, g);
 	vec_each(v, all) {
-		(*v)->task = task_of(k, c);
 		(*v)->operation = all->v[0]->operation;
-		lookup_update_volume(m, *v);
-		(*v)->revision = m->index;
-		(*v)->reason[0] = '\0';
-		memory_disk_changes(m, *v);
-		if (m->level >= 5 && c->reason[0])
-			tell(m, *v, apply_wanted(c, SAY("begins ", op_kind_text(k->op), c->detail[0] ? " " : "", c->detail)).text);
+		give_task(m, *v, k, c);
 	}
 	return 0;
 }
 
 int apply_volume_change(struct model *m, const struct command *c, struct err *ret_err)
 {
-	volumes all = { 0 };
-	int rc = find_all(m, c, &all, ret_err);
+	volume_list all = { 0 };
+	int rc;
 
-	if (rc == 0)
-		rc = change_all(m, &all, change_by(c->kind, OP_KIND_INVALID), c, ret_err);
+	if (m->level >= 9 && !c->pool[0] && c->kind >= CMD_SNAPSHOT_CREATE && c->kind <= CMD_SNAPSHOT_REVERT)
+		return snapshot_change_guest(m, c, ret_err);
+	rc = find_all(m, c, &all, ret_err) ?: change_volumes(m, &all, c, ret_err);
 	if (rc == 0 && c->kind == CMD_SNAPSHOT_REVERT && !c->pool[0])
 		memory_reverted(m, model_guest(m, c->name), c->detail);
 	vec_free(&all);

@@ -166,6 +166,9 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 	if (rc < 0)
 		return rc;
 	g = model_guest(m, c->guest->name);
+	if (g && g->saved && c->kind == CMD_GUEST_DEFINE && !memory_fits(g->saved->machine, c->guest) &&
+	    memory_refuse_loss(m, g, ret_err) < 0)
+		return -EBUSY;
 	if (g) {
 		lookup_remove_guest(m, g);
 	} else {

@@ -41,6 +41,11 @@ static void settle(struct model *m, struct guest *g, const struct guest *now,
 	lookup_add_guest(m, g);
 }
 
+void definition_replace(struct model *m, struct guest *g, const struct guest *def)
+{
+	settle(m, g, def, def);
+}
+
 void definition_advance(struct model *m, struct guest *g)
 {
 	if (g->change.now)
@@ -141,6 +146,9 @@ static int check_change(const struct model *m, const struct guest *g, const stru
 			       "%s was changed, started or moved meanwhile: try again", g->name);
 	if (!is_of(g, c->guest) || (g->owner.node ? !is_of(g, c->guest->change.now) : c->devices))
 		return err_set(ret_err, -EINVAL, "that is no change of %s", g->name);
+	if (g->saved && !memory_fits(g->saved->machine, c->guest) &&
+	    memory_refuse_loss(m, g, ret_err) < 0)
+		return -EBUSY;
 	rc = definition_check_parts(m, c->guest, ret_err)
 		     ?: check_next_start(m, g, c->guest, ret_err);
 	if (rc == 0 && g->owner.node)
@@ -210,7 +218,7 @@ static int check_rename(const struct model *m, const struct guest *g, const stru
 				       "and %s: add --force, and see: domus policy show",
 				       r->line, g->name, def->name);
 	}
-	return apply_check_manager(g, c, ret_err);
+	return apply_check_manager(g, c, ret_err) ?: memory_refuse_loss(m, g, ret_err);
 }
 
 int apply_guest_rename(struct model *m, const struct command *c, struct err *ret_err)

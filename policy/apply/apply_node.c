@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Commands about nodes and the cluster: maintenance, fencing, what an agent says of its host. */
 #include "apply_priv.h"
+#include "downtime.h"
 
 #include "policy/device.h"
 #include "policy/update.h"
@@ -49,11 +50,25 @@ int apply_checkpoint(struct model *m, const struct command *c, struct err *ret_e
 	return 0;
 }
 
+/* Sets what level 9 keeps up to date from here on. */
+static void begin_level_9(struct model *m)
+{
+	struct map_iter it = { 0 };
+	struct guest *g;
+
+	while ((g = map_next(m->guests, &it)))
+		downtime_follow(m, g);
+}
+
 int apply_level(struct model *m, const struct command *c, struct err *ret_err)
 {
+	uint32_t before = m->level;
+
 	if (c->level <= m->level || c->level > UINT8_MAX)
 		return err_set(ret_err, -EALREADY, "the cluster's level is %u already", m->level);
 	m->level = c->level;
+	if (before < 9 && m->level >= 9)
+		begin_level_9(m);
 	event_add(m, m->cluster, SAY("all its agents speak version ", NUM(m->level), ": older ones take no part any more"));
 	return 0;
 }

@@ -71,6 +71,12 @@ int move_goes_on(struct model *m, const struct operation *op, struct err *ret_er
 void volume_done(struct model *m, const struct operation *op, const struct command *c);
 /* apply_change.c: one that was ready all the while. It has no operation any more. */
 void change_done(struct model *m, struct volume *v, const struct command *c);
+/* Orders the change that @c names for all these volumes, in one operation. */
+int change_volumes(struct model *m, const volume_list *all, const struct command *c, struct err *ret_err);
+/* The same for one idle volume, without checks; policy orders the operation. */
+void change_volume_later(struct model *m, struct volume *v, const struct command *c);
+/* apply_snapshot.c: @c is one of the three commands about snapshots, and names a guest. */
+int snapshot_change_guest(struct model *m, const struct command *c, struct err *ret_err);
 /* Whether that life of a node may be told to do something. */
 bool volume_life_takes(const struct model *m, uint32_t node, const struct id *incarnation);
 /* Nothing is being done to it, and nothing waits to be. */

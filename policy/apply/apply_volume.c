@@ -522,8 +522,6 @@ int apply_volume_delete(struct model *m, const struct command *c, struct err *re
 	return rc;
 }
 
-typedef VEC(struct volume *) volume_list;
-
 /* All that the operation works at. */
 static volume_list worked_at(const struct model *m, uint64_t operation)
 {

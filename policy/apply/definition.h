@@ -13,6 +13,8 @@ int definition_check_parts(const struct model *m, const struct guest *def, struc
 /* Copies @def into @g, all but the name. The caller sees to the lookup. */
 void definition_take(struct guest *g, const struct guest *def);
 
+/* apply_machine.c: @def becomes the only definition of a guest without a process. */
+void definition_replace(struct model *m, struct guest *g, const struct guest *def);
 /* apply_machine.c: the guest's process is gone, so the definition for its next start takes over. */
 void definition_advance(struct model *m, struct guest *g);
 

@@ -6,6 +6,7 @@
 #include "definition.h"
 #include "install.h"
 #include "memory.h"
+#include "downtime.h"
 #include "policy/lookup.h"
 #include "policy/shutdown.h"
 
@@ -212,6 +213,7 @@ static void guest_set_state(struct model *m, struct guest *g, enum guest_state n
 		alert_raise(m, next == GUEST_HELD ? ALERT_GUEST_GIVEN_UP : ALERT_GUEST_IO_ERROR, g->name, guest_last_reason(g));
 	g->state = next;
 	lookup_update_guest(m, g);
+	downtime_follow(m, g);
 	if (next == GUEST_RUNNING)
 		g->ran = true;
 	if (next == GUEST_RUNNING && g->home == g->owner.node)

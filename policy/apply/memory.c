@@ -49,6 +49,16 @@ void memory_drop(struct model *m, struct guest *g, const char *why)
 	memory_release(m, &g->saved);
 }
 
+int memory_refuse_loss(const struct model *m, const struct guest *g, struct err *ret_err)
+{
+	if (m->level < 9 || !g->saved)
+		return 0;
+	return err_set(ret_err, -EBUSY,
+		       "this would delete the saved memory of %s; start the guest first, or delete "
+		       "the memory with `domus guest save %s --forget`",
+		       g->name, g->name);
+}
+
 void model_imported(struct model *m)
 {
 	struct map_iter it = { 0 };
@@ -60,8 +70,7 @@ void model_imported(struct model *m)
 	update_forget(m);
 }
 
-/* @name NULL: all. */
-static void forget_snapshots(struct model *m, struct guest *g, const char *name)
+void memory_forget_snapshot(struct model *m, struct guest *g, const char *name)
 {
 	for (size_t i = g->memories.n; i-- > 0;)
 		if (!name || !strcmp(g->memories.v[i].snapshot, name)) {
@@ -73,7 +82,7 @@ static void forget_snapshots(struct model *m, struct guest *g, const char *name)
 void memory_forget_guest(struct model *m, struct guest *g)
 {
 	memory_release(m, &g->saved);
-	forget_snapshots(m, g, NULL);
+	memory_forget_snapshot(m, g, NULL);
 }
 
 static bool has_alike(const struct guest *def, const struct guest_volume *v)
@@ -155,7 +164,7 @@ void memory_disk_changes(struct model *m, struct volume *v)
 		if (alters)
 			memory_drop(m, g, SAY("volume ", v->pool, "/", v->name, " changes"));
 		if (v->task->kind == OP_SNAPSHOT_DELETE)
-			forget_snapshots(m, g, v->task->name);
+			memory_forget_snapshot(m, g, v->task->name);
 	}
 	vec_free(&users);
 }

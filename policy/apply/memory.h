@@ -19,6 +19,10 @@ bool memory_has_disks(const struct model *m, const struct memory *kept);
 
 /* The guest's next start is a boot. */
 void memory_drop(struct model *m, struct guest *g, const char *why);
+/* For a command that would delete saved memory as a side effect: -EBUSY if @g has any, from level 9 on. */
+int memory_refuse_loss(const struct model *m, const struct guest *g, struct err *ret_err);
+/* @name NULL: of all snapshots. */
+void memory_forget_snapshot(struct model *m, struct guest *g, const char *name);
 void memory_forget_guest(struct model *m, struct guest *g);
 void memory_granted(struct model *m, struct guest *g);
 void memory_process_gone(struct model *m, struct guest *g);

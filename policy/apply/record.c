@@ -2,6 +2,8 @@
  * Events, reasons, failures and operations: adding, and forgetting the oldest. */
 #include "record.h"
 
+#include "downtime.h"
+
 #include "policy/lookup.h"
 
 #include <string.h>
@@ -19,6 +21,7 @@ void guest_note(struct model *m, struct guest *g, const char *text)
 	event_add(m, g->name, r.text);
 	g->revision = m->index;
 	lookup_update_guest(m, g); /* each change of a wish is noted */
+	downtime_follow(m, g);
 }
 
 void node_note(struct model *m, struct node *n, const char *text)
