@@ -22,6 +22,7 @@
 #include "pcmk/exec.h"
 #include "proto/methods.h"
 #include "proto/ring_desk.h"
+#include "repository/service.h"
 #include "storage/drbd.h"
 #include "storage/lvm.h"
 #include "store/store.h"
@@ -45,7 +46,7 @@ struct agent {
 	struct env env;
 	struct child_runner *children;
 	struct store store;
-	char dm_helper[PATH_MAX], luns_helper[PATH_MAX], drbd_helper[PATH_MAX];
+	char dm_helper[PATH_MAX], luns_helper[PATH_MAX], drbd_helper[PATH_MAX], keep_helper[PATH_MAX];
 	struct storage_backend lvm, drbd, reserved, iscsi;
 	const struct storage_backend *backends[7]; /* ends with NULL */
 	struct storage *storage;
@@ -53,7 +54,8 @@ struct agent {
 	struct fence_runner fence;
 	struct corosync *corosync;
 	struct corosync_end *corosync_end;
-	struct side *side, *desk_side;
+	struct side *side, *desk_side, *repository_side;
+	struct service *repositories;
 	struct desk *desk;
 	struct goodbye *goodbye;
 	struct guard_link guard;
@@ -187,6 +189,13 @@ static void open_desk(struct agent *a, const struct children *children)
 	a->desk = desk_new(a->desk_side, children, program);
 }
 
+static void open_repositories(struct agent *a, const struct children *children)
+{
+	find_helper("domus-keep", a->keep_helper);
+	a->repository_side = corosync_side_new(a->loop, SERVICE_GROUP);
+	a->repositories = service_new(&(struct service_conf){ a->env, *children, a->engine, a->repository_side, a->incarnation, a->keep_helper });
+}
+
 static int open_parts(struct agent *a, struct err *ret_err)
 {
 	char launcher[PATH_MAX];
@@ -209,6 +218,7 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	a->engine = engine_new(&conf);
 	a->side = corosync_side_new(a->loop, SIDE_GROUP);
 	open_desk(a, &children);
+	open_repositories(a, &children);
 	a->storage = storage_new(&a->env, &children, list_backends(a));
 	storage_set_secrets(a->storage, a->options.secrets_dir);
 	a->fence = pcmk_runner_new(a->options.fence_dir);
@@ -232,7 +242,7 @@ static void listen_again(void *ctx)
 	struct agent *a = ctx;
 	struct err err;
 
-	if (ctl_new(&a->env, a->engine, a->side, a->options.socket, &a->ctl, &err) < 0)
+	if (ctl_new(&a->env, a->engine, a->side, a->repositories, a->options.socket, &a->ctl, &err) < 0)
 		env_timer(&a->env, &a->listening, LISTEN_US, listen_again, a);
 	else
 		log_info("the local API can be used now");
@@ -271,7 +281,7 @@ static int run(struct agent *a, struct err *ret_err)
 	struct engine_parts parts = { .env = a->env, .store = a->store, .storage = a->storage, .driver = a->driver,
 				      .fence = a->fence, .guard = a->guard, .log = log_text, .host = look_at_host, .host_ctx = a };
 
-	int r = ctl_new(&a->env, a->engine, a->side, a->options.socket, &a->ctl, ret_err);
+	int r = ctl_new(&a->env, a->engine, a->side, a->repositories, a->options.socket, &a->ctl, ret_err);
 
 	if (r < 0 && r != -EADDRINUSE)
 		return r;
@@ -296,6 +306,8 @@ static void close_parts(struct agent *a)
 	updater_free(a->updater);
 	messenger_free(a->messenger);
 	ctl_free(a->ctl);
+	service_free(a->repositories);
+	corosync_side_free(a->repository_side);
 	corosync_side_free(a->side);
 	desk_free(a->desk);
 	corosync_side_free(a->desk_side);

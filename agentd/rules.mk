@@ -7,6 +7,6 @@ agent.adapters := main.c
 
 PROGRAMS += domus-agentd
 domus-agentd.main := agentd/main.c
-domus-agentd.may := agent base policy storage hypervisor cluster store fence pcmk proto outline exec guard engine alert update ctl agent
+domus-agentd.may := agent base policy storage hypervisor cluster store fence pcmk proto outline exec guard engine alert update repository ctl agent
 domus-agentd.install := sbin
 MANUALS += agentd/domus-agentd.8.scd

@@ -15,7 +15,7 @@
 
 #define SPEC_NAME_MAX	 64		/* with the zero: [A-Za-z0-9][A-Za-z0-9._-]* */
 #define SPEC_TEXT_MAX	 4096		/* a path or a kernel command line */
-#define SPEC_JSON_MAX	 (16 * 1024)	/* a whole specification; a ledger command must hold it */
+#define SPEC_JSON_MAX	 (16 << 10)	/* a whole specification; a ledger command must hold it */
 #define SPEC_DISKS_MAX	 16
 #define SPEC_NICS_MAX	 8
 #define SPEC_RESOURCES_MAX 16

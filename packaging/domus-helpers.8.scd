@@ -20,7 +20,7 @@ You may see these programs in a list of processes. Do not run them by hand: thei
 	Reads a configuration for *domus import pacemaker*.
 
 *domus-keep*
-	Writes a backup, or a guest's saved memory. See *domus-backup*(7).
+	Writes a backup or a guest's saved memory, and does all I/O in a repository. See *domus-backup*(7).
 
 *domus-launch*
 	Starts a guest's QEMU, with a user and a cgroup of its own. The Debian package confines both by the AppArmor profile _/etc/apparmor.d/usr.sbin.domus-launch_. See *domus-hypervisor*(7).

@@ -30,6 +30,8 @@ static const char *const alert_kind_names[ALERT_KIND_MAX] = {
 	[ALERT_GUEST_NOT_READY] = "guest-not-ready",
 	[ALERT_GUEST_UP] = "guest-up",
 	[ALERT_GUESTS_BACK] = "guests-back",
+	[ALERT_BACKUP_OVERDUE] = "backup-overdue",
+	[ALERT_BACKUP_DAMAGED] = "backup-damaged",
 };
 TABLE_DEFINE(alert_kind, enum alert_kind, ALERT_KIND_MAX)
 

@@ -87,7 +87,12 @@ struct command {
 	uint32_t daily, weekly, monthly;	/* CMD_BACKUP_SCHEDULE; since level 6 */
 	struct update_wish update;	/* CMD_UPDATE_BEGIN; since level 8, as the next one */
 	enum host_step step;		/* CMD_UPDATE_STEP */
-	bool force;			/* since level 9 */
+	bool force;			/* since level 9, as the next five */
+	uint32_t keep_last, hourly;	/* CMD_BACKUP_SCHEDULE */
+	struct backup_job job;		/* CMD_BACKUP_JOB_SET */
+	struct repository_task task;	/* CMD_REPOSITORY_TASK */
+	bool damaged, with_facts;
+	bool chain;			/* CMD_IMAGE_IMPORT: see struct volume_task */
 	char *policy;			/* CMD_POLICY_SET: owned */
 };
 

@@ -31,7 +31,8 @@ COMMAND(NODE_FENCE_SET, node_fence_set, "node-fence-set", 0,
 /* detail: the backend; text: its path; of a replicated pool node, executor: its holders, params: their secret */
 COMMAND(POOL_DEFINE, pool_define, "pool-define", 0, "name detail text node executor params")
 /* policy repeats these two when the node that was to do it is lost; node: in its site, since level 9 */
-COMMAND(VOLUME_CREATE, volume_create, "volume-create", 0, "pool name size format sparse shared node")
+COMMAND(VOLUME_CREATE, volume_create, "volume-create", 0,
+	"pool name size format sparse shared node")
 COMMAND(VOLUME_DELETE, volume_delete, "volume-delete", 0, "pool name size wipe")
 
 /* ---- decisions of policy, proposed by the leader ---- */
@@ -129,7 +130,7 @@ COMMAND(VOLUME_CLONE, volume_clone, "volume-clone", 4,
 	"pool name from at text ok format size freezes")
 /* text: the file; detail: its SHA-256 or ""; size: 0, or the least; node, incarnation: the one that sees the file */
 COMMAND(IMAGE_IMPORT, image_import, "image-import", 4,
-	"pool name text detail format size node incarnation medium")
+	"pool name text detail format size node incarnation medium chain")
 /* people; gives up what can be given up of what is being done to the volume */
 COMMAND(VOLUME_CANCEL, volume_cancel, "volume-cancel", 4, "pool name")
 /* policy; another node goes on with what is being done to the volume */
@@ -143,7 +144,8 @@ COMMAND(POOL_LOCK, pool_lock, "pool-lock", 4, "name node incarnation")
 /* executors; epoch: the holding's generation */
 COMMAND(POOL_UNLOCK, pool_unlock, "pool-unlock", 4, "name epoch")
 /* people; a volume that lies in the pool already, as the node that was asked has seen it; from: its base */
-COMMAND(VOLUME_ADOPT, volume_adopt, "volume-adopt", 4, "pool name size format from sparse shared node")
+COMMAND(VOLUME_ADOPT, volume_adopt, "volume-adopt", 4,
+	"pool name size format from sparse shared node medium")
 /* people; what lies in the pool stays, and is no volume any more */
 COMMAND(VOLUME_FORGET, volume_forget, "volume-forget", 4, "pool name")
 /* people, executors; epoch: the device's `set`; size: seconds that its `off` may take; text: why it is not trusted */
@@ -204,11 +206,11 @@ COMMAND(GUEST_INSTALL, guest_install, "guest-install", 6, "name from")
 COMMAND(BACKUP_CREATE, backup_create, "backup-create", 6, "name text ok")
 /* people; size: the minute of the day; no counts: no schedule */
 COMMAND(BACKUP_SCHEDULE, backup_schedule, "backup-schedule", 6,
-	"name text size daily weekly monthly")
+	"name text size daily weekly monthly keep_last hourly")
 COMMAND(BACKUP_CANCEL, backup_cancel, "backup-cancel", 6, "name")
 /* executors; the schedule wants one, or a stopped guest's can begin */
 COMMAND(BACKUP_DUE, backup_due, "backup-due", 6, "name")
-/* executors; operation: the index of the wish; detail: the backup's id; text: why there is none */
+/* executors; operation: the index of the wish; detail: the backup's id; text: why there is none, or what retention did */
 COMMAND(REPORT_BACKUP, report_backup, "report-backup", 6, "name node operation ok detail text")
 /* people; at: a snapshot that gets the memory, and the guest goes on; or "" */
 COMMAND(GUEST_SAVE, guest_save, "guest-save", 6, "name at")
@@ -298,3 +300,39 @@ COMMAND(REPORT_LOCKS, report_locks, "report-locks", 9, "name epoch ok")
 
 /* people; as SNAPSHOT_REVERT; guest: the definition that goes with the snapshot of index `epoch` */
 COMMAND(GUEST_REVERT, guest_revert, "guest-revert", 9, "name detail guest epoch")
+
+/* ---- repositories, backup jobs and restores ---- */
+
+/* people; text: the directory; incarnation: the id in its mark; node: that has read it; ok: read-only */
+COMMAND(REPOSITORY_SET, repository_set, "repository-set", 9, "name text incarnation node ok")
+COMMAND(REPOSITORY_DELETE, repository_delete, "repository-delete", 9, "name")
+/* people; params: one pair, the salt and the key */
+COMMAND(REPOSITORY_KEY, repository_key, "repository-key", 9, "name params")
+COMMAND(REPOSITORY_ADOPT, repository_adopt, "repository-adopt", 9, "name")
+/* agents; epoch: the repository's revision; detail: an enum presence; text: why it is not present */
+COMMAND(REPOSITORY_SEEN, repository_seen, "repository-seen", 9, "name node epoch detail text")
+/* agents; epoch: likewise; ok: a configuration was written; detail: its digest, if nothing is lacking; text: what is */
+COMMAND(REPOSITORY_STORED, repository_stored, "repository-stored", 9, "name epoch ok detail text")
+/* people, and agents for a job's verification; node: the one to prefer */
+COMMAND(REPOSITORY_TASK, repository_task, "repository-task", 9,
+	"name node task.action task.guest task.backup task.disk task.job")
+/*
+ * agents, and people who have worked in a directory themselves; operation: the task's index, or 0; text: the outcome;
+ * name: the guest, if it is about one; at: the newest backup that was deleted; detail: the newest one that is left
+ */
+COMMAND(REPORT_REPOSITORY, report_repository, "report-repository", 9,
+	"operation ok damaged text name at detail")
+COMMAND(BACKUP_JOB_SET, backup_job_set, "backup-job-set", 9,
+	"name job.repository job.guests job.except job.at job.every_min job.zone job.tz "
+	"job.keep_last job.hourly job.daily job.weekly job.monthly job.mib_per_s job.verify_days "
+	"job.disabled")
+COMMAND(BACKUP_JOB_DELETE, backup_job_delete, "backup-job-delete", 9, "name")
+/* people; ok: its verification, else its backups */
+COMMAND(BACKUP_JOB_RUN, backup_job_run, "backup-job-run", 9, "name ok")
+/*
+ * people; as GUEST_DEFINE; params: the swaps (apply_restore.c); operation: the index that it was planned at; detail: the
+ * backup's id. For a new guest only: from, epoch: its template and version; the rest: as in BACKUP_SCHEDULE
+ */
+COMMAND(GUEST_RESTORE, guest_restore, "guest-restore", 9,
+	"name guest ok params operation detail facts with_facts from epoch text size daily weekly "
+	"monthly keep_last hourly")

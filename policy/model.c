@@ -445,6 +445,18 @@ struct volume *volume_source(const struct model *m, const struct volume *v)
 	return t && t->from[0] ? model_volume(m, t->from_pool[0] ? t->from_pool : v->pool, t->from) : NULL;
 }
 
+bool model_has_origin(const struct model *m, const struct guest *g)
+{
+	const struct template_version *version;
+	const struct guest_template *t;
+
+	vec_each(t, &m->templates)
+		vec_each(version, &t->versions)
+			if (version->index == g->origin.index)
+				return true;
+	return false;
+}
+
 bool volume_is_busy(const struct volume *v)
 {
 	return v->operation || v->task;

@@ -11,6 +11,7 @@
 #include "base/vec.h"
 #include "policy/fact.h"
 #include "policy/model_alert.h"
+#include "policy/model_backup.h"
 #include "policy/model_fence.h"
 #include "policy/model_guard.h"
 #include "policy/model_template.h"
@@ -199,21 +200,6 @@ typedef VEC(struct offered) offers;
 struct guest_change {
 	struct guest *now, *then;	/* owned definitions: to run with, and for the next start */
 	char failed[MODEL_TEXT_MAX];	/* why the last change or reset was not made */
-};
-
-/* What the ledger knows of a guest's backups (policy/backup.h). The backups themselves are known only to their place. Since level 6. */
-struct backups {
-	char place[MODEL_PATH_MAX];	/* of the schedule; without one, of the last backup */
-	uint32_t daily, weekly, monthly;	/* so many are kept */
-	uint32_t minute;		/* of the day, in UTC */
-	int64_t due_us, retry_us;	/* @due_us 0: there is no schedule */
-	uint64_t wanted;		/* index of the wish that stands; 0: none */
-	char to[MODEL_PATH_MAX];	/* these three are of the last wish */
-	bool full, scheduled;
-	uint64_t fulfilled;		/* index of the wish that gave the backup @last */
-	char last_in[MODEL_PATH_MAX];	/* its place */
-	char last[MODEL_NAME_MAX];
-	char failed[MODEL_TEXT_MAX];	/* where and why the last one failed */
 };
 
 /* The memory of a guest in a volume (policy/apply/memory.c). Invariant: that volume is there, and counts this record. Since level 6. */
@@ -421,6 +407,8 @@ struct volume {
 	char pool[MODEL_NAME_MAX], name[MODEL_NAME_MAX];
 	uint64_t revision;
 	uint64_t size;			/* bytes */
+	uint64_t created;		/* the ledger index of that; 0 before level 9 */
+	bool created_empty;		/* and not as a copy of anything; since level 9 */
 	enum volume_state state;
 	/* of a FAILED one: what lies under its name is not its own, and stays when it is deleted; since level 5 */
 	bool foreign;
@@ -534,7 +522,11 @@ struct volume_task {
 	uint32_t node;			/* who alone sees @file, in which life; 0: any node can do it */
 	struct id incarnation;
 	enum wipe wipe;			/* DELETE */
-	uint64_t index;			/* at which it was ordered; since level 9 */
+	uint64_t index;			/* at which it was ordered; since level 9, as all that follows */
+	bool chain;			/* CREATE: @file is a backup's, and may name earlier ones of its guest */
+	/* RENAME after a restore: the record has @name already, and its data still has this one (apply_restore.c) */
+	char stored_as[MODEL_NAME_MAX];
+	int64_t retry_us;		/* ledger time before which it is not tried again */
 };
 
 /*
@@ -615,6 +607,9 @@ struct model {
 	struct model_forced forced;
 	struct update update;		/* since level 8 */
 	VEC(struct guest_template) templates;	/* since level 8 */
+	VEC(struct repository) repositories;	/* since level 9, as the next two */
+	VEC(struct repository_task) repository_tasks;	/* the newest last */
+	VEC(struct backup_job) backup_jobs;
 	VEC(struct recipient) recipients;	/* of alerts; since level 7 */
 	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
 	uint64_t index;			/* of the last entry applied */
@@ -711,6 +706,9 @@ const struct guest *model_volume_user(const struct model *m, const char *pool, c
 enum volume_access model_volume_access(const struct model *m, const char *pool, const char *name);
 /* The caller frees the list. */
 volume_users model_volume_users(const struct model *m, const char *pool, const char *name);
+
+/* Whether the version of the template that @g is an instance of still exists. */
+bool model_has_origin(const struct model *m, const struct guest *g);
 
 /* Seconds that the guest has to power off. */
 uint32_t guest_stop_timeout_s(const struct guest *g);

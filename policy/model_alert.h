@@ -33,6 +33,8 @@ enum alert_kind {
 	ALERT_GUEST_NOT_READY,
 	ALERT_GUEST_UP,
 	ALERT_GUESTS_BACK,
+	ALERT_BACKUP_OVERDUE,
+	ALERT_BACKUP_DAMAGED,
 	ALERT_KIND_MAX,
 	ALERT_KIND_INVALID = -1
 };
@@ -55,7 +57,8 @@ struct downtime {
 	enum downtime_kind kind;
 	int64_t since_us;
 	bool alerted;
-	uint32_t lost_on; /* a node-lost alert has named it; 0 once all guests of that node are back */
+	uint32_t
+		lost_on; /* a node-lost alert has named it; 0 once all guests of that node are back */
 };
 
 /* What one recipient has yet to hear (policy/alert.h). */

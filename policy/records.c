@@ -103,18 +103,6 @@ static const struct record_type reason_record = RECORD(reason, reason_rows);
 static const struct field offer_rows[] = { TEXT(1, offered, word, ALWAYS) };
 const struct record_type offer_record = RECORD(offered, offer_rows);
 
-static const struct field backups_rows[] = {
-	ROW(1, U32, backups, daily, ALWAYS),     ROW(2, I64, backups, due_us, ALWAYS),
-	TEXT(3, backups, failed, ALWAYS),        ROW(4, U64, backups, fulfilled, ALWAYS),
-	ROW(5, BOOL, backups, full, ALWAYS),     TEXT(6, backups, last, ALWAYS),
-	TEXT(15, backups, last_in, ALWAYS),      ROW(7, U32, backups, minute, ALWAYS),
-	ROW(8, U32, backups, monthly, ALWAYS),   TEXT(9, backups, place, ALWAYS),
-	ROW(10, I64, backups, retry_us, ALWAYS), ROW(11, BOOL, backups, scheduled, ALWAYS),
-	TEXT(12, backups, to, ALWAYS),           ROW(13, U64, backups, wanted, ALWAYS),
-	ROW(14, U32, backups, weekly, ALWAYS),
-};
-const struct record_type backups_record = RECORD(backups, backups_rows);
-
 /* Those rows of a guest that people define. */
 static const struct field definition_rows[] = {
 	ROW(181, U32, guest, balloon_mib, .since = 6),
@@ -444,6 +432,7 @@ static const struct record_type snapshot_record = RECORD(snapshot, snapshot_rows
 
 static const struct field task_rows[] = {
 	TEXT(5, volume_task, at, ALWAYS),
+	ROW(51, BOOL, volume_task, chain, .since = 9),
 	TEXT(7, volume_task, file, ALWAYS),
 	TEXT(8, volume_task, format, ALWAYS),
 	TEXT(4, volume_task, from, ALWAYS),
@@ -453,8 +442,10 @@ static const struct field task_rows[] = {
 	ENUM(1, volume_task, kind, OP_KIND_MAX, op_kind_text, ALWAYS),
 	TEXT(3, volume_task, name, ALWAYS),
 	ROW(10, U32, volume_task, node, ALWAYS),
+	ROW(52, I64, volume_task, retry_us, .since = 9),
 	TEXT(9, volume_task, sha256, ALWAYS),
 	ROW(2, U64, volume_task, size, ALWAYS),
+	TEXT(53, volume_task, stored_as, .since = 9),
 	ROW(6, BOOL, volume_task, thin, ALWAYS),
 	ENUM(12, volume_task, wipe, WIPE_KINDS, wipe_text, ALWAYS),
 };
@@ -469,6 +460,8 @@ static const struct field volume_rows[] = {
 	ROW(212, U32, volume, copies.port, .since = 6),
 	ROW(213, U32, volume, copies.stale, .since = 6),
 	ROW(214, U64, volume, copies.turn, .since = 6),
+	ROW(50, U64, volume, created, .since = 9),
+	ROW(51, BOOL, volume, created_empty, .since = 9),
 	ROW(150, BOOL, volume, foreign, .since = 5),
 	TEXT(101, volume, format),
 	ROW(231, U32, volume, holders, .since = 6),
@@ -672,6 +665,7 @@ static bool put_operation(struct map *map, void *record)
 }
 
 static const struct field model_rows[] = {
+	LIST(54, model, backup_jobs, MODEL_JOBS_MAX, backup_job_record, .since = 9),
 	TEXT(1, model, cluster, ALWAYS),
 	LIST(150, model, events, MODEL_EVENTS_MAX, event_record, ALWAYS),
 	/* Behind the events, against the order: exports of level 4 have a sum over this text. */
@@ -695,6 +689,8 @@ static const struct field model_rows[] = {
 	LIST(156, model, policies, MODEL_POLICIES_MAX, version_record),
 	MAP(157, pools, pool_record, put_pool),
 	LIST(251, model, recipients, MODEL_RECIPIENTS_MAX, recipient_record, .since = 7),
+	LIST(55, model, repositories, MODEL_REPOSITORIES_MAX, repository_record, .since = 9),
+	LIST(56, model, repository_tasks, MODEL_TASKS_MAX, repository_task_record, .since = 9),
 	ROW(158, NUMBERS, model, ring, .max = MODEL_MEMBERS_MAX, ALWAYS),
 	LIST(212, model, templates, MODEL_TEMPLATES_MAX, template_record, .since = 8),
 	ROW(3, U64, model, term, ALWAYS),

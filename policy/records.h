@@ -14,7 +14,8 @@ extern const struct record_type fact_record, fence_param_record;
 extern const struct record_type definition_record, offer_record;
 extern const struct record_type backups_record, memory_record, fencing_record;
 extern const struct record_type template_version_record;
-
 extern const struct record_type guest_snapshot_record;
+/* records_backup.c, as backups_record */
+extern const struct record_type backup_job_record, repository_record, repository_task_record;
 
 #endif

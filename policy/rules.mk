@@ -52,3 +52,6 @@ policy.units += apply_template
 test_apply_template.may := arena
 policy.units += live
 test_live.may := arena
+policy.units += backup_job downtime
+test_backup_job.may := arena
+test_downtime.may := arena

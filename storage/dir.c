@@ -28,6 +28,7 @@ struct dir {
 	const struct children *children;
 	const char *secrets;
 	char path[STORAGE_PATH_MAX];
+	char marked_for[STORAGE_IDENTITY_MAX]; /* the pool for which this agent has found a mark in it; "": none */
 	VEC(struct job *) jobs;
 };
 
@@ -84,6 +85,7 @@ static const struct {
 	{ EXIT_NO_POOL, -ENODEV,
 	  "the folder is not there: create it, or mount what belongs there" },
 	{ EXIT_BARE, -ENOMEDIUM, "the directory has no mark and no volumes" },
+	{ EXIT_UNMOUNTED, -ENODEV, "the directory has lost its mark and its volumes; is the share mounted?" },
 	{ EXIT_SHRINKS, -EINVAL, "it is larger than that already, and is never made smaller" },
 	{ EXIT_NO_SNAP, -ENODATA, "it has no such snapshot" },
 	{ EXIT_SMALLER, -EINVAL, "there is less to copy than there should be: a smaller disk by now, or a snapshot of a larger one: go back to that first" },
@@ -243,6 +245,8 @@ static void finish_marks(struct job *j, struct err *err, const char *out, size_t
 		else
 			memcpy(m->identity, p, n);
 	}
+	if (j->work.file[0] && marks.n)
+		STRCPY(j->dir->marked_for, j->work.file);
 	job_free(j);
 	done(arg, err, marks.v, err->code ? 0 : marks.n);
 	vec_free(&marks);
@@ -340,15 +344,15 @@ static int run(struct job *j, struct err *ret_err)
 	struct dir *d = j->dir;
 	const struct storage_work *w = &j->work;
 	struct tool_file source;
-	char size[24], how[48];
+	char size[24], how[64];
 	const char *argv[4 + ARG_MAX + 1] = { "/bin/sh", "-c", j->cleaning ? dir_clean_script : dir_scripts[w->op],
 					      "domus-storage" };
 	struct child_spec spec = { .argv = argv, .said = child_said, .writes = !j->cleaning && storage_op_writes(j->work.op),
 				   .deadline_us = j->cleaning ? 30 * US_PER_S : op_rows[w->op].deadline_us };
 
 	snprintf(size, sizeof(size), "%" PRIu64, w->size);
-	snprintf(how, sizeof(how), "%s%s%s%s%s", w->sparse ? "sparse" : "", w->from.thin ? " thin" : "", w->in_use ? " in-use" : "",
-		 wipe_words[w->wipe] ? wipe_words[w->wipe] : "", w->remains ? " remains" : "");
+	snprintf(how, sizeof(how), "%s%s%s%s%s%s", w->sparse ? "sparse" : "", w->from.thin ? " thin" : "", w->in_use ? " in-use" : "",
+		 wipe_words[w->wipe] ? wipe_words[w->wipe] : "", w->remains ? " remains" : "", d->marked_for[0] ? " marked" : "");
 	argv[4 + ARG_FOLDER] = d->path;
 	argv[4 + ARG_VOLUME] = w->volume;
 	argv[4 + ARG_SIZE] = size;
@@ -489,6 +493,7 @@ static int start_image(struct job *j, struct err *ret_err)
 	const struct image_conf conf = { .path = j->work.from.file,
 					 .secrets = j->dir->secrets,
 					 .sha256 = j->work.from.sha256,
+					 .chain = j->work.from.chain,
 					 .scratch = scratch,
 					 .progress = image_moves };
 	int r;
@@ -576,6 +581,8 @@ static int dir_identify(void *ctx, const char *ours, const char *instead, storag
 {
 	struct job *j = job_new(ctx, STORAGE_IDENTIFY, "", arg);
 
+	if (ours ? strcmp(ours, j->dir->marked_for) != 0 : instead != NULL)
+		j->dir->marked_for[0] = '\0';
 	j->fn.marks = done;
 	STRCPY(j->work.file, ours ? ours : "");
 	STRCPY(j->work.name, instead ? instead : "");

@@ -14,6 +14,11 @@
 	"d=$1 v=$2 size=$3 t=$1/$4 format=$5 name=$6 from=$7 at=$8 how=\" $9 \" file=${10} object=${11} kind=${12} fromkind=${13} salt=$4\n" \
 	"is() { case $how in *\" $1 \"*) ;; *) false ;; esac; }\n"
 
+#define IS_USED "is_used() { for f in \"$d/" POOL_MARK_ACCEPT "\" \"$d/" DIR_MARK "\" \"$d\"/*.raw \"$d\"/*.qcow2; do [ ! -f \"$f\" ] || return 0; done; return 1; }\n"
+
+/* A share may have been unmounted since the agent last looked. A volume must not be made in the mount point, nor be taken for gone. */
+#define MOUNTED IS_USED "! is marked || is_used || exit 48\n"
+
 /* Sets f, the file of volume $1, and e, its format: $2, or whatever is there. A file of its name with the other ending is another's. */
 #define FIND \
 	"seek() {\n" \
@@ -70,7 +75,7 @@
 	"	[ \"$now\" -eq \"$size\" ] || qemu-img resize -q --shrink -f \"$format\" -- \"$t\" \"$size\" || exit 1\n" \
 	"}\n"
 
-static const char create[] = HEAD FIND FREE COPY FIT TEMP
+static const char create[] = HEAD FIND FREE COPY FIT TEMP MOUNTED
 	"is_free \"$v\" || exit 40\n"
 	"find \"$d\" -maxdepth 1 -type f -name '.*.domus-new*' ! -name '.*@*' -mmin +1440 -delete\n"
 	"is sparse && space=off || space=falloc\n"
@@ -98,7 +103,7 @@ static const char create[] = HEAD FIND FREE COPY FIT TEMP
 const char dir_clean_script[] = HEAD "rm -f -- \"$t\" \"$t\".*\n" SCRIPT_UNEXPORT;
 
 /* The volume's own file goes last, since by it the rest is found again. */
-static const char removal[] = HEAD FIND ALONE
+static const char removal[] = HEAD MOUNTED FIND ALONE
 	"! is remains || exit 41\n"
 	"find_it \"$v\" \"$kind\"\n"
 	"for x in \"$d/$v@\"*.raw \"$f\"; do\n"
@@ -131,7 +136,7 @@ static const char resize[] = HEAD FIND NUMBER
 	"sync -- \"$f\"\n";
 
 /* Its snapshots first; for a moment the volume has both names, and is one file. */
-static const char renaming[] = HEAD FIND FREE
+static const char renaming[] = HEAD MOUNTED FIND FREE
 	"seek \"$v\" \"$kind\" || { seek \"$name\" \"$kind\" && exit 0 || exit 41; }\n"
 	"n=$d/$name.$e\n"
 	"[ \"$f\" -ef \"$n\" ] || is_free \"$name\" || exit 40\n"
@@ -226,7 +231,7 @@ static const char identify[] = HEAD
 	"read_mark() { head -c 127 -- \"$1\" | head -n 1 | tr -cd 'A-Za-z0-9:-'; }\n"
 	"tell() { ! is_mark \"$1\" || { read_mark \"$1\"; printf ' %s\\0' \"$1\"; }; }\n"
 	"accept=$d/" POOL_MARK_ACCEPT "\n"
-	"is_used() { for f in \"$accept\" \"$d\"/*.raw \"$d\"/*.qcow2 \"$d/$m\"; do [ ! -f \"$f\" ] || return 0; done; return 1; }\n"
+	IS_USED
 	"if [ -n \"$file\" ]; then\n"
 	"	umask 022\n"
 	"	trap 'rm -f -- \"$t\"' EXIT\n"

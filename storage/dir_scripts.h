@@ -19,6 +19,7 @@
 #define EXIT_NO_SNAP  45
 #define EXIT_SMALLER  46
 #define EXIT_BARE     47 /* see STORAGE_IF_USED */
+#define EXIT_UNMOUNTED 48 /* with the word "marked": it has neither a mark nor a volume any more */
 
 /* What a script is called with, after its name. */
 enum dir_arg {

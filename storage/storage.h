@@ -121,6 +121,7 @@ struct storage_source {
 	char path[STORAGE_PATH_MAX];     /* a volume of another pool, as it is mapped here */
 	char format[8];                  /* of that, or of @volume: "raw", "qcow2" */
 	char file[STORAGE_PATH_MAX];     /* an image, which may be anybody's */
+	bool chain;                      /* @file is a backup's: see struct image_conf */
 	char sha256[65];                 /* that the file must have; "": any */
 };
 

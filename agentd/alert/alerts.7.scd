@@ -47,6 +47,8 @@ guest-hung      its agent is silent, and on_silence is report
 guest-io-error  its disk has stopped it
 pool-full       it is nearly full, and again when it is full
 backup-failed
+backup-overdue  a scheduled backup is 12 hours late
+backup-damaged  a verification in a repository has found damage
 copy-stale      a replicated volume has one good copy left
 update-stopped  domus cluster update has met trouble
 cpu-flags       a guest was started without some of its CPU flags

@@ -127,8 +127,9 @@ static int choose_new(struct bring *b, struct brought *one, struct err *why)
 	else if (there)
 		err_set(why, -EEXIST, "the volume %s/%s is there already: %s", one->volume.pool,
 			one->volume.name,
-			volume_is_of(there, guest) ? "without --import the guest keeps it"
-						   : "delete it, or say --name or --pool");
+			volume_is_of(there, guest)
+				? "without --import the guest keeps it"
+				: "choose another --name or --pool, or rename that volume");
 	else if (b->pools && !bring_pool(b->pools, one->volume.pool))
 		err_set(why, -ENOENT, "there is no pool %s: say --pool POOL", one->volume.pool);
 	else if (cli_int(one->source, "size"))

@@ -46,6 +46,7 @@ json_t *clone_volume_name(const char *original, const char *clone, const char *v
 /* Refuses a name that a guest has. */
 int clone_check_new(struct cli *cli, const char *name);
 
-cli_fn guest_set, guest_edit, guest_disk, guest_nic, guest_media, guest_clone, guest_delete, guest_undefine;
+cli_fn guest_set, guest_edit, guest_disk, guest_nic, guest_media, guest_clone, guest_delete,
+	guest_undefine;
 
 #endif

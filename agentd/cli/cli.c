@@ -26,7 +26,8 @@ const struct cli_noun cli_nouns[] = {
 	{ "template", "guests to make others of", cli_template_verbs },
 	{ "volume", "the guests' disks", cli_volume_verbs },
 	{ "snapshot", "what disks held at one moment", cli_snapshot_verbs },
-	{ "backup", "copies of guests in a folder", cli_backup_verbs },
+	{ "backup", "copies of guests in a repository", cli_backup_verbs },
+	{ "repository", "where backups are kept", cli_repository_verbs },
 	{ "image", "disks as files from elsewhere, or for elsewhere", cli_image_verbs },
 	{ "pool", "where volumes are kept", cli_pool_verbs },
 	{ "guard", "fail over by watchdogs, without fence devices", cli_guard_verbs },
@@ -39,7 +40,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "policy", "the rules by which the cluster decides", cli_policy_verbs },
 	{ "plan", "what would happen", cli_plan_verbs },
 	{ "capacity", "which losses the cluster would survive", cli_capacity_verbs },
-	{ "export", "the cluster's outline", cli_export_verbs },
+	{ "export", "the cluster's outline, or its site directory", cli_export_verbs },
 	{ "import", "another manager's configuration", cli_import_verbs },
 	{ "events", "what has happened", cli_events_verbs },
 	{ "why", "why a guest is where it is", cli_why_verbs },
@@ -110,20 +111,33 @@ static void where(const struct cli *cli, char *ret, size_t size)
 	snprintf(ret, size, "%s%s%s", cli->noun, cli->verb->name[0] ? " " : "", cli->verb->name);
 }
 
+static enum reply_code connect_quietly(struct cli *cli, struct err *ret_err)
+{
+	const char *suffix = cli->options[OPT_SOCKET] ?: cli->io->socket;
+	enum reply_code code = cli->connected ? REPLY_OK : cli->io->connect(cli->io->connect_ctx, suffix, &cli->client, ret_err);
+
+	cli->connected = code == REPLY_OK;
+	return code;
+}
+
 int cli_connect(struct cli *cli)
 {
-	const char *suffix = cli->options[OPT_SOCKET];
 	struct err err = { 0 };
-	enum reply_code code;
+	enum reply_code code = connect_quietly(cli, &err);
 
-	if (cli->connected)
-		return 0;
-	code = cli->io->connect(cli->io->connect_ctx, suffix ? suffix : cli->io->socket,
-				&cli->client, &err);
-	if (code != REPLY_OK)
-		return cli_error(cli, reply_exit_code(code), "%s", err.text);
-	cli->connected = true;
-	return 0;
+	return code == REPLY_OK ? 0 : cli_error(cli, reply_exit_code(code), "%s", err.text);
+}
+
+bool cli_try(struct cli *cli, enum method method, json_t *params, struct reply *ret)
+{
+	struct err err = { 0 };
+
+	*ret = (struct reply){ .code = connect_quietly(cli, &err) };
+	if (ret->code == REPLY_OK)
+		return client_call(&cli->client, method, params, ret) == REPLY_OK;
+	STRCPY(ret->error, err.text);
+	json_decref(params);
+	return false;
 }
 
 /* What only reads is told that it must miss nothing, if that is wanted. */

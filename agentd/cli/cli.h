@@ -95,6 +95,11 @@ enum cli_option {
 	OPT_SHA256,
 	OPT_NOTE,
 	OPT_TEMPLATE,
+	OPT_ORIGIN,
+	OPT_PASSPHRASE_FILE,
+	OPT_READ_ONLY,
+	OPT_OLD_CLUSTER_IS_OFF,
+	OPT_FILESYSTEM,
 	OPT_MAX
 };
 typedef unsigned __int128 cli_option_set;
@@ -153,6 +158,8 @@ struct cli_noun {
 	const struct cli_verb *verbs;
 };
 
+/* Becomes the program @name, which lies beside this one or in ../sbin. Returns only if that fails. */
+void cli_exec_helper(const char *name, char **argv);
 /* Becomes domus-setup; @argv begins with the noun. Returns an exit code only if that fails. */
 int cli_setup_exec(struct cli *cli, char **argv);
 /* Runs domus-setup with up to six @words, which end with NULL, and waits. Its exit code; it has told any error. */
@@ -161,7 +168,7 @@ int cli_setup_run(struct cli *cli, const char *const *words);
 extern const struct cli_verb cli_setup_verbs[], cli_apply_verbs[], cli_diff_verbs[], cli_template_verbs[];
 extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[], cli_guard_verbs[], cli_alert_verbs[],
 	cli_fence_verbs[], cli_pool_verbs[], cli_volume_verbs[], cli_snapshot_verbs[], cli_image_verbs[],
-	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[], cli_backup_verbs[],
+	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[], cli_backup_verbs[], cli_repository_verbs[],
 	cli_events_verbs[], cli_why_verbs[], cli_request_verbs[], cli_ledger_verbs[], cli_check_verbs[],
 	cli_plan_verbs[], cli_export_verbs[], cli_arm_verbs[], cli_disarm_verbs[], cli_policy_verbs[], cli_capacity_verbs[];
 extern const struct cli_noun cli_nouns[];	/* ends with a NULL name */
@@ -194,6 +201,8 @@ int cli_connect(struct cli *cli);
 int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *ret);
 /* As cli_call, with parameters that only shorten the answer. If the agent refuses them, as the first release does, it is asked for the whole. */
 int cli_call_filtered(struct cli *cli, enum method method, json_t *filter, struct reply *ret);
+/* As cli_call, but nothing is printed. False: no agent answers, or it refuses as @ret says. */
+bool cli_try(struct cli *cli, enum method method, json_t *params, struct reply *ret);
 /* As cli_call, without a result. If the agent refuses the parameters, it is asked again without @key. */
 int cli_call_optional(struct cli *cli, enum method method, json_t *params, const char *key);
 /* The same for an order of which only the success is of interest; prints @done if not NULL. */

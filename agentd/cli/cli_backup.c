@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
- * domus backup: the verbs that give orders. */
+ * domus backup create, cancel and schedule, and the table of subcommands. */
 #include "backup.h"
 #include "follow.h"
 #include "made.h"
 #include "show.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -82,33 +83,69 @@ static int run_create(struct cli *cli)
 	return ret;
 }
 
+static const struct {
+	const char *word, *key;
+	bool always; /* it is shown and sent also when it is 0 */
+} counts[] = {
+	{ "last", "keep_last", false }, { "hourly", "hourly", false },  { "daily", "daily", true },
+	{ "weekly", "weekly", true },   { "monthly", "monthly", true },
+};
+
+bool backup_take_count(const char *word, json_t *params)
+{
+	char key[8], digits[5], more;
+
+	if (sscanf(word, "%7[a-z]=%4[0-9]%c", key, digits, &more) != 2)
+		return false;
+	for (size_t i = 0; i < ARRAY_SIZE(counts); i++)
+		if (!strcmp(key, counts[i].word))
+			return !json_object_set_new(params, counts[i].key,
+						    json_integer(strtol(digits, NULL, 10)));
+	return false;
+}
+
 bool backup_take_setting(const char *word, json_t *params)
 {
 	unsigned a, b;
-	char key[8], more;
+	char more;
 
-	if (sscanf(word, "at=%2u:%2u%c", &a, &b, &more) == 2)
-		return a < 24 && b < 60 &&
-		       json_object_set_new(params, "minute", json_integer(a * 60 + b)) == 0;
-	if (sscanf(word, "%7[a-z]=%4u%c", key, &a, &more) != 2 ||
-	    (strcmp(key, "daily") && strcmp(key, "weekly") && strcmp(key, "monthly")))
-		return false;
-	return json_object_set_new(params, key, json_integer(a)) == 0;
+	if (sscanf(word, "at=%2u:%2u%c", &a, &b, &more) != 2)
+		return backup_take_count(word, params);
+	return a < 24 && b < 60 &&
+	       json_object_set_new(params, "minute", json_integer(a * 60 + b)) == 0;
+}
+
+bool backup_has_counts(const json_t *b)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(counts); i++)
+		if (cli_int(b, counts[i].key))
+			return true;
+	return false;
+}
+
+void backup_counts_out(const json_t *b, struct buf *out)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(counts); i++)
+		if (counts[i].always || cli_int(b, counts[i].key))
+			buf_printf(out, "%s=%d ", counts[i].word, (int)cli_int(b, counts[i].key));
 }
 
 void backup_schedule_out(const json_t *b, struct buf *out)
 {
 	int minute = (int)cli_int(b, "minute");
 
-	buf_printf(out, "daily=%d weekly=%d monthly=%d at=%02d:%02d (UTC)",
-		   (int)cli_int(b, "daily"), (int)cli_int(b, "weekly"), (int)cli_int(b, "monthly"),
-		   minute / 60, minute % 60);
+	backup_counts_out(b, out);
+	buf_printf(out, "at=%02d:%02d (UTC)", minute / 60, minute % 60);
 }
 
 void backup_show_state(struct cli *cli, const json_t *b)
 {
 	_cleanup_(buf_free) struct buf schedule = { 0 };
+	const json_t *turn;
+	size_t i;
 
+	json_array_foreach(json_object_get(b, "turns"), i, turn)
+		show_line(cli, "backup job", cli_str(turn, "job"));
 	backup_schedule_out(b, &schedule);
 	if (cli_int(b, "due_us"))
 		show_linef(cli, "schedule", "%s to %s", buf_cstr(&schedule), cli_str(b, "place"));
@@ -121,27 +158,28 @@ void backup_show_state(struct cli *cli, const json_t *b)
 /* What is not named stays: a count that fell to zero unasked would delete backups. */
 static int change_schedule(struct cli *cli, const json_t *old)
 {
-	static const char *const keys[] = { "daily", "weekly", "monthly", "minute" };
 	_cleanup_(buf_free) struct buf done = { 0 };
 	json_auto_t *params = params_of(cli);
 
-	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
-		json_object_set_new(params, keys[i], json_integer(cli_int(old, keys[i])));
+	json_object_set(params, "minute", json_object_get(old, "minute"));
+	for (size_t i = 0; i < ARRAY_SIZE(counts); i++)
+		json_object_set(params, counts[i].key, json_object_get(old, counts[i].key));
 	for (int i = 1; i < cli->n_args; i++)
 		if (!backup_take_setting(cli->args[i], params))
 			return cli_error(cli, EXIT_USAGE,
 					 "backup schedule: cannot read %s: " BACKUP_SCHEDULE_HINT,
 					 cli->args[i]);
-	if (!cli_int(params, "daily") && !cli_int(params, "weekly") && !cli_int(params, "monthly"))
+	if (!backup_has_counts(params))
 		return cli_error(cli, EXIT_USAGE, "backup schedule: " BACKUP_SCHEDULE_HINT);
-	if (cli_flag(cli, OPT_TO) && access(cli->options[OPT_TO], F_OK) < 0 && errno == ENOENT)
+	if (cli_flag(cli, OPT_TO) && cli->options[OPT_TO][0] == '/' &&
+	    access(cli->options[OPT_TO], F_OK) < 0 && errno == ENOENT)
 		cli_error(
 			cli, 0,
 			"this node has no folder %s: backups fail while the guest's node lacks it",
 			cli->options[OPT_TO]);
 	buf_str(&done, "the schedule is ");
 	backup_schedule_out(params, &done);
-	buf_str(&done, "; a backup is due now");
+	buf_str(&done, cli_int(old, "due_us") ? "" : "; a backup is due now");
 	return cli_order(cli, METHOD_BACKUP_SCHEDULE, json_incref(params), buf_cstr(&done));
 }
 
@@ -171,15 +209,27 @@ const struct cli_verb cli_backup_verbs[] = {
 	  "back up a guest, also while it runs", run_create, 0 },
 	{ "cancel", "GUEST", 1, 1, 0, "give up a backup that is under way or has failed",
 	  run_cancel, 0 },
-	{ "schedule", "GUEST [KEY=VALUE...]", 1, 5, OPT(TO),
-	  "each day: daily=7 weekly=4 monthly=6 at=02:30, or off", run_schedule, 0 },
+	{ "schedule", "GUEST [KEY=VALUE...]", 1, 7, OPT(TO),
+	  "one guest, each day: daily=7 weekly=4 monthly=6 at=02:30, or off", run_schedule, 0 },
+	{ "job", "list|show|set|run|verify|delete [JOB] [KEY=VALUE...]", 1, -1,
+	  OPT(TO) | OPT(NO_WAIT),
+	  "scheduled backups of many guests: set nightly guests='*' daily=7 --to nas", backup_job,
+	  0 },
 	{ "list", "[GUEST]", 0, 1, OPT(IN), "the backups of one guest, or of all", backup_list, 0 },
 	{ "show", "GUEST [ID]", 1, 2, OPT(IN), "what a backup holds", backup_show, 0 },
 	{ "verify", "GUEST [ID]", 1, 2, OPT(IN), "read a backup, and compare its checksums",
 	  backup_verify, 0 },
-	{ "restore", "GUEST [ID]", 1, 2, OPT(IN) | OPT(AS) | OPT(ONLY) | OPT(POOL),
+	{ "restore", "GUEST [ID]", 1, 2,
+	  OPT(IN) | OPT(AS) | OPT(ONLY) | OPT(POOL) | OPT(DRY_RUN) | OPT(YES) | OPT(FORCE),
 	  "bring a guest back, or one of its disks", backup_restore, 0 },
-	{ "delete", "GUEST ID", 2, 2, OPT(IN), "delete a full backup with the changes after it",
+	{ "files", "GUEST [ID] PATH", 2, 3, OPT(IN) | OPT(FILESYSTEM),
+	  "list a directory inside a backup", backup_files, 0 },
+	{ "extract", "GUEST [ID] PATH TARGET", 3, 4, OPT(IN) | OPT(FILESYSTEM),
+	  "copy a file or a directory out of a backup, into the directory TARGET", backup_extract,
+	  0 },
+	{ "prune", "[GUEST]", 0, 1, OPT(IN) | OPT(DRY_RUN), "delete what retention no longer keeps",
+	  backup_prune, 0 },
+	{ "delete", "GUEST ID", 2, 2, OPT(IN), "delete a full backup with its incremental ones",
 	  backup_delete, 0 },
 	{ 0 }
 };

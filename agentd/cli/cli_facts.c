@@ -86,6 +86,19 @@ int facts_set(struct cli *cli, const char *what)
 	return ret;
 }
 
+json_t *facts_as_texts(const json_t *typed)
+{
+	json_t *texts = json_object(), *value;
+	const char *name;
+
+	json_object_foreach((json_t *)typed, name, value) {
+		_cleanup_(mem_freep) char *text = json_dumps(value, JSON_ENCODE_ANY);
+
+		json_object_set_new(texts, name, json_string(json_string_value(value) ?: text));
+	}
+	return texts;
+}
+
 void facts_show(struct cli *cli, const json_t *facts)
 {
 	_cleanup_(buf_free) struct buf line = { 0 };

@@ -336,7 +336,7 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "rename", "GUEST NEW", 2, 2, OPT(FORCE), "give a stopped guest another name", run_rename, 0 },
 	{ "clone", "GUEST NEW [KEY=VALUE...]", 2, -1, OPT(THIN) | OPT(SNAPSHOT), "a copy of a stopped guest, with an identity of its own", guest_clone, 0 },
 	{ "delete", "GUEST...", 1, CLI_GUESTS, OPT(DISKS) | OPT(YES) | OPT(FORCE), "undefine it; with --disks its data goes too", guest_delete, 0 },
-	{ "define", "FILE|-", 1, 1, OPT(FORCE) | OPT(DRY_RUN) | FOREIGN_OPTIONS,
+	{ "define", "FILE|-", 1, 1, OPT(FORCE) | OPT(DRY_RUN) | OPT(ORIGIN) | FOREIGN_OPTIONS,
 	  "make a guest, or change a stopped one: JSON, xl, libvirt, Proxmox, .vmx, OVF", run_define, 0 },
 	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE) | FOREIGN_OPTIONS, "define and start", run_create, 0 },
 	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(FORCE), "forget a guest that is stopped", guest_undefine, 0 },

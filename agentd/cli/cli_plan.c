@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus plan: what would happen, told by the policy itself on an outline of the cluster; domus export: that outline. */
 #include "plan.h"
+#include "site_compose.h"
 #include "show.h"
 
 #include "base/mem.h"
@@ -101,7 +102,7 @@ int plan_model_about(struct cli *cli, const char *guest, struct model **ret, str
 	return read_model(cli, cli->options[OPT_RULES] ? NULL : guest, ret, ret_stamp);
 }
 
-static int run_export(struct cli *cli)
+static int export_outline(struct cli *cli)
 {
 	struct reply r;
 	int rc = cli_call(cli, METHOD_OUTLINE, NULL, &r);
@@ -114,6 +115,15 @@ static int run_export(struct cli *cli)
 	}
 	reply_clear(&r);
 	return rc;
+}
+
+static int run_export(struct cli *cli)
+{
+	if (!cli->n_args)
+		return export_outline(cli);
+	if (cli->n_args != 2 || strcmp(cli->args[0], "site") != 0)
+		return cli_error(cli, EXIT_USAGE, "usage: domus export [site DIRECTORY]");
+	return site_export(cli, cli->args[1]);
 }
 
 /* ---- what it looks like ---- */
@@ -520,6 +530,6 @@ const struct cli_verb cli_plan_verbs[] = {
 };
 
 const struct cli_verb cli_export_verbs[] = {
-	{ "", "", 0, 0, OPT(CURRENT), "the cluster's outline as JSON: for plan --from, and for other programs", run_export, 0 },
+	{ "", "[site DIRECTORY]", 0, 2, OPT(CURRENT), "the cluster's outline as JSON, for plan --from; or its site directory, for apply", run_export, 0 },
 	{ 0 }
 };

@@ -10,18 +10,25 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-int cli_setup_exec(struct cli *cli, char **argv)
+void cli_exec_helper(const char *name, char **argv)
 {
 	static const char *const places[] = { "", "../sbin/" }; /* just built, and installed */
 	_cleanup_(mem_freep) char *self = realpath("/proc/self/exe", NULL);
-	char path[PATH_MAX], name[] = "domus-setup", *noun = argv[0];
+	char path[PATH_MAX];
 
-	argv[0] = name;
 	for (size_t i = 0; self && i < ARRAY_SIZE(places); i++) {
 		snprintf(path, sizeof(path), "%.*s%s%s", (int)(basename(self) - self), self,
 			 places[i], name);
 		execv(path, argv);
 	}
+}
+
+int cli_setup_exec(struct cli *cli, char **argv)
+{
+	char name[] = "domus-setup", *noun = argv[0];
+
+	argv[0] = name;
+	cli_exec_helper(name, argv);
 	argv[0] = noun;
 	return cli_error(
 		cli, reply_exit_code(REPLY_FAILED),

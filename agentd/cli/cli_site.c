@@ -81,15 +81,17 @@ static void say(struct cli *cli, const char *text)
 		fputs(text, cli->io->out);
 }
 
-static int apply(struct cli *cli, site_changes *changes)
+static int apply(struct cli *cli, site_changes *changes, bool goes_on)
 {
+	const char *command = *cli->verb->name ? "cluster restore" : "apply";
 	struct tally t = count(changes);
 	char text[128];
 	int ret;
 
 	if (t.obstacles)
 		return cli_error(cli, EXIT_REFUSED,
-				 "apply: nothing is changed: mend what is marked with ! first");
+				 "%s: nothing is changed; fix what is marked with ! first",
+				 command);
 	if (!t.changes) {
 		say(cli, t.differences
 				 ? "nothing to change; what is marked with * stays different\n"
@@ -100,15 +102,15 @@ static int apply(struct cli *cli, site_changes *changes)
 		return 0;
 	if (!cli_flag(cli, OPT_JSON) &&
 	    !cli_agrees(cli, SAY("Make ", NUM(t.changes), " change", plural(t.changes), "?")))
-		return cli_error(cli, EXIT_REFUSED, "apply: nothing is changed");
+		return cli_error(cli, EXIT_REFUSED, "%s: nothing is changed", command);
 	say(cli, "\n");
-	ret = site_run(cli, changes);
+	ret = site_run(cli, changes, goes_on);
 	snprintf(text, sizeof(text), "made %zu of %zu change%s", count(changes).done, t.changes,
 		 plural(t.changes));
 	if (ret)
-		return cli_error(
-			cli, ret,
-			"apply: %s; mend the cause, and the same command goes on from there", text);
+		return cli_error(cli, ret,
+				 "%s: %s; fix the cause, and the same command goes on from there",
+				 command, text);
 	say(cli, text);
 	say(cli, "\n");
 	return 0;
@@ -124,31 +126,50 @@ static int diff(struct cli *cli, site_changes *changes)
 	return 0;
 }
 
-static int with_changes(struct cli *cli, int (*then)(struct cli *cli, site_changes *changes))
+static void print_changes(struct cli *cli, const site_changes *changes)
 {
-	_cleanup_(site_changes_clear) site_changes changes = { 0 };
-	_cleanup_(site_clear) struct site site = { 0 };
-	struct reply stamp;
-	int ret = site_read(cli, &site) ?: site_plan(cli, &site, &changes, &stamp);
+	for (size_t i = 0; !cli_flag(cli, OPT_JSON) && i < changes->n; i++)
+		print_change(cli->io->out, &changes->v[i]);
+}
 
-	if (ret)
-		return ret;
-	for (size_t i = 0; !cli_flag(cli, OPT_JSON) && i < changes.n; i++)
-		print_change(cli->io->out, &changes.v[i]);
-	ret = then(cli, &changes);
+int site_apply(struct cli *cli, site_changes *changes, const struct reply *stamp, bool goes_on)
+{
+	int ret;
+
+	print_changes(cli, changes);
+	ret = apply(cli, changes, goes_on);
 	if (cli_flag(cli, OPT_JSON))
-		print_json(cli, &stamp, &changes);
+		print_json(cli, stamp, changes);
 	return ret;
+}
+
+static int plan(struct cli *cli, site_changes *ret, struct reply *ret_stamp)
+{
+	_cleanup_(site_clear) struct site site = { 0 };
+
+	return site_read(cli, cli->args[0], &site) ?: site_plan(cli, &site, ret, ret_stamp);
 }
 
 static int run_apply(struct cli *cli)
 {
-	return with_changes(cli, apply);
+	_cleanup_(site_changes_clear) site_changes changes = { 0 };
+	struct reply stamp;
+
+	return plan(cli, &changes, &stamp) ?: site_apply(cli, &changes, &stamp, false);
 }
 
 static int run_diff(struct cli *cli)
 {
-	return with_changes(cli, diff);
+	_cleanup_(site_changes_clear) site_changes changes = { 0 };
+	struct reply stamp;
+	int ret = plan(cli, &changes, &stamp);
+
+	if (ret)
+		return ret;
+	print_changes(cli, &changes);
+	if (cli_flag(cli, OPT_JSON))
+		print_json(cli, &stamp, &changes);
+	return diff(cli, &changes);
 }
 
 const struct cli_verb cli_apply_verbs[] = {

@@ -147,6 +147,18 @@ static void guests(struct cli *cli, const struct reply *r)
 	json_decref(listed);
 }
 
+static void without_backups(struct cli *cli, const json_t *names)
+{
+	_cleanup_(buf_free) struct buf line = { 0 };
+	json_t *name;
+	size_t i;
+
+	json_array_foreach(names, i, name)
+		buf_printf(&line, "%s%s", i ? ", " : "no backup job covers: ", json_string_value(name) ?: "?");
+	if (line.len)
+		print_safe(cli, &line);
+}
+
 static int show_status(struct cli *cli)
 {
 	struct reply r;
@@ -165,6 +177,7 @@ static int show_status(struct cli *cli)
 		show_nodes(cli, json_object_get(r.result, "nodes"));
 		fputc('\n', cli->io->out);
 		guests(cli, &r);
+		without_backups(cli, json_object_get(r.result, "without_backups"));
 		operations(cli, json_object_get(r.result, "operations"));
 		show_alarms(cli, json_object_get(r.result, "alarms"));
 	}

@@ -8,8 +8,6 @@
 #include "install/identity.h"
 #include "policy/text.h"
 
-#define NAME_MAX_LEN 40 /* leaves room for ".v123" and the endings of its volumes' names */
-
 /* Refuses what the ledger would refuse after the copies, which take long. */
 static int next_version(struct cli *cli, const char *name, int64_t *ret_number)
 {
@@ -18,12 +16,12 @@ static int next_version(struct cli *cli, const char *name, int64_t *ret_number)
 	const json_t *whole;
 	int ret;
 
-	if (!spec_name_ok(name) || strlen(name) > NAME_MAX_LEN)
+	if (!spec_name_ok(name) || strlen(name) > TEMPLATE_NAME_MAX)
 		return cli_error(
 			cli, EXIT_USAGE,
 			"template create: a name is up to %d letters, digits, '.', '-' and "
 			"'_'; Domus numbers the versions",
-			NAME_MAX_LEN);
+			TEMPLATE_NAME_MAX);
 	if (strlen(note) >= MODEL_TEXT_MAX || strpbrk(note, "\t\r\n"))
 		return cli_error(cli, EXIT_USAGE,
 				 "template create: a note is one line of up to %d bytes",
@@ -88,6 +86,33 @@ static int run_create(struct cli *cli)
 	if (ret == 0)
 		ret = clone_identity(&c, SAY(name, ".v", NUM(number))) ?: clone_volumes(&c);
 	return change_end(&c, ret ?: add(&c, name, number));
+}
+
+static int run_define(struct cli *cli)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+	int64_t version = 0, next = 0;
+	char name[64];
+	json_t *params;
+	int ret = template_read_title(cli, cli->args[0], name, &version)
+			  ?: next_version(cli, name, &next);
+
+	if (ret || (ret = cli_read_file(cli, cli->args[1], SPEC_JSON_MAX, &text)))
+		return ret;
+	if (version && version < next)
+		return cli_error(cli, EXIT_REFUSED,
+				 "template define: the next version of %s is %d or higher", name,
+				 (int)next);
+	params = json_pack("{s:s, s:I, s:s%, s:s*}", "name", name, "version",
+			   (json_int_t)(version ?: next), "spec", buf_cstr(&text), text.len, "note",
+			   cli->options[OPT_NOTE]);
+	if (!params)
+		return cli_error(cli, EXIT_USAGE,
+				 "template define: %s is not UTF-8; save it as UTF-8",
+				 cli->args[1]);
+	return cli_order(cli, METHOD_TEMPLATE_ADD, params,
+			 SAY("defined ", name, "@", NUM(version ?: next),
+			     "; its volumes cannot change any more"));
 }
 
 static int define_instance(struct change *c, const struct chosen_template *t)
@@ -223,6 +248,8 @@ const struct cli_verb cli_template_verbs[] = {
 	  template_show, 0 },
 	{ "create", "TEMPLATE GUEST", 2, 2, OPT(NOTE) | OPT(SNAPSHOT),
 	  "copy a stopped guest into a template, or into its next version", run_create, 0 },
+	{ "define", "TEMPLATE[@VERSION] FILE|-", 2, 2, OPT(NOTE),
+	  "make a version of a definition and of the volumes that it names", run_define, 0 },
 	{ "instance", "TEMPLATE[@VERSION] NEW [KEY=VALUE...]", 2, -1, OPT(THIN),
 	  "a new guest of it, with an identity of its own", run_instance, 0 },
 	{ "diff", "TEMPLATE [FROM [TO]]", 1, 3, OPT(CURRENT), "what differs between two versions",

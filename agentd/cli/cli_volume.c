@@ -228,6 +228,8 @@ static int order_record(struct cli *cli, enum method method, const char *said)
 	params = volume_params(&v);
 	if (cli_flag(cli, OPT_SHARED))
 		json_object_set_new(params, "shared", json_true());
+	if (cli_flag(cli, OPT_FORMAT) && !strcmp(cli->options[OPT_FORMAT], "iso"))
+		volume_add_format(cli, params);
 	return cli_order(cli, method, params, done);
 }
 
@@ -347,7 +349,7 @@ const struct cli_verb cli_volume_verbs[] = {
 	{ "clone", "[POOL/]NAME [POOL/]NEW", 2, 2, OPT(NO_WAIT) | OPT(FORMAT) | OPT(THIN) | OPT(SNAPSHOT), "a copy, in the same pool or another",
 	  volume_run_clone, 0 },
 	{ "cancel", "[POOL/]NAME", 1, 1, OPT(NO_WAIT), "give up a copy, a snapshot, an import or an export", volume_run_cancel, 0 },
-	{ "adopt", "[POOL/]NAME", 1, 1, OPT(SHARED), "take in what lies in the pool already", run_adopt, 0 },
+	{ "adopt", "[POOL/]NAME", 1, 1, OPT(SHARED) | OPT(FORMAT), "take in what lies in the pool already; --format iso: as a CD", run_adopt, 0 },
 	{ "forget", "[POOL/]NAME", 1, 1, 0, "forget a volume, and keep its data in the pool", run_forget, 0 },
 	{ "delete", "[POOL/]NAME", 1, 1, OPT(NO_WAIT) | OPT(ZERO) | OPT(DISCARD), "destroy a volume and what is on it",
 	  run_delete, 0 },

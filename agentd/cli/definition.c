@@ -4,6 +4,8 @@
 
 #include "change.h"
 
+#include "template.h"
+
 #include "base/saved.h"
 #include "hypervisor/spec_keys.h"
 #include "hypervisor/spec_place.h"
@@ -24,6 +26,31 @@ json_t *definition_next(const json_t *guest)
 	return json_is_object(next) ? next : json_object_get(guest, "spec");
 }
 
+static void add_drive(json_t *volumes, const json_t *drive)
+{
+	if (*cli_str(drive, "volume"))
+		json_array_append_new(
+			volumes,
+			json_pack("{s:s, s:s}", "pool",
+				  *cli_str(drive, "pool") ? cli_str(drive, "pool") : "default",
+				  "name", cli_str(drive, "volume")));
+}
+
+json_t *definition_volumes(const json_t *spec)
+{
+	json_t *volumes = json_array();
+	const json_t *drive;
+	size_t i;
+
+	json_array_foreach(json_object_get(spec, "disks"), i, drive)
+		add_drive(volumes, drive);
+	json_array_foreach(json_object_get(spec, "cdroms"), i, drive)
+		add_drive(volumes, drive);
+	add_drive(volumes, json_object_get(spec, "uefi_vars"));
+	add_drive(volumes, json_object_get(spec, "tpm_state"));
+	return volumes;
+}
+
 static int make_volume(struct cli *cli, const struct guest_spec *spec,
 		       const struct spec_disk *state, bool named, made_volumes *made)
 {
@@ -38,14 +65,15 @@ static int make_volume(struct cli *cli, const struct guest_spec *spec,
 	ret = volume_fetch(cli, &v, &there);
 	if (there && !named && !*cli_str(there, "guest"))
 		cli_error(cli, 0,
-			  "the volume %s/%s is there already, and is used as it is: for fresh "
-			  "state delete it first",
+			  "the volume %s/%s is there already, and is used as it is; for fresh "
+			  "state rename it first",
 			  v.pool, v.name);
 	if (ret || there)
 		return ret;
 	return made_add(cli, made, METHOD_VOLUME_CREATE,
-			made_beside(json_pack("{s:s, s:s, s:i}", "pool", v.pool, "name", v.name, "size",
-				  DEFINITION_STATE_BYTES), definition));
+			made_beside(json_pack("{s:s, s:s, s:i}", "pool", v.pool, "name", v.name,
+					      "size", DEFINITION_STATE_BYTES),
+				    definition));
 }
 
 /* The agent finds the same names, by the same call. */
@@ -69,7 +97,8 @@ int definition_make_state(struct cli *cli, const struct guest_spec *spec, made_v
 	reply_clear(&r);
 	spec_inherit(whole, runs, next);
 	return make_volume(cli, whole, &whole->uefi_vars, spec->uefi_vars.volume[0], made)
-		       ?: make_volume(cli, whole, &whole->tpm_state, spec->tpm_state.volume[0], made);
+		       ?: make_volume(cli, whole, &whole->tpm_state, spec->tpm_state.volume[0],
+				      made);
 }
 
 int definition_order(struct cli *cli, enum method method, json_t *given, struct reply *ret)
@@ -91,6 +120,17 @@ int definition_order(struct cli *cli, enum method method, json_t *given, struct 
 	return made_end(cli, &made, code);
 }
 
+static int send_instance(struct cli *cli, json_t *given, struct reply *ret)
+{
+	_cleanup_(template_clear) struct chosen_template t = { 0 };
+	json_auto_t *params = given;
+	int code = template_choose(cli, cli->options[OPT_ORIGIN], &t);
+
+	json_object_set(params, "template", json_object_get(t.whole, "name"));
+	json_object_set(params, "version", json_object_get(t.version, "version"));
+	return code ?: definition_order(cli, METHOD_TEMPLATE_INSTANCE, json_incref(params), ret);
+}
+
 int definition_send(struct cli *cli, const char *text, size_t len, struct reply *ret)
 {
 	json_t *params = json_pack("{s:s%}", "spec", text, len);
@@ -100,6 +140,8 @@ int definition_send(struct cli *cli, const char *text, size_t len, struct reply 
 		return cli_error(cli, EXIT_USAGE,
 				 "guest %s: %s: line %zu is not UTF-8: save the file as UTF-8",
 				 cli->verb->name, cli->args[0], saved_bad_line(text));
+	if (cli_flag(cli, OPT_ORIGIN))
+		return send_instance(cli, params, ret);
 	if (!strcmp(cli->verb->name, "define")) /* the --force of other verbs is about the start */
 		cli_forced(cli, params);
 	return definition_order(cli, METHOD_GUEST_DEFINE, params, ret);

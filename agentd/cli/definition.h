@@ -19,6 +19,8 @@ int definition_order(struct cli *cli, enum method method, json_t *params, struct
 /* Makes those of the two volumes that @spec needs and that are not there. */
 int definition_make_state(struct cli *cli, const struct guest_spec *spec, made_volumes *made);
 
+/* A new array of the volumes that a definition names, as {pool, name}. @spec may be NULL. */
+json_t *definition_volumes(const json_t *spec);
 /* As spec_parse. */
 int definition_parse(const json_t *json, struct guest_spec **ret_spec, struct err *ret_err);
 /* Of a guest as guest.show gives it: the definition for its next start. Borrowed. */

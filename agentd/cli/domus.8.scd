@@ -84,12 +84,15 @@ Options may stand anywhere after the noun.
 	makes two hosts survive the loss of either. To change what a node is, let it leave and join again. If the
 	agent ends before it is a member, say it again with *--arbiter*: by itself it goes on as an ordinary node.
 
-*cluster leave* [_NODE_] [*--no-wait*]
+*cluster leave* [_NODE_] [*--force*] [*--no-wait*]
 	Takes this node, or that one, out of the cluster. It must be there and empty: *node drain* it first,
 	and stop what stays. Its vote, its record and its fence device go. Refused for the last node that can
 	have guests, and while the remaining nodes would be no majority. Its agent takes no part from then on,
 	over restarts too, until somebody says *cluster join* on it. Returns when it is out; an order that
-	was given goes on if the node that carries it out is lost.
+	was given goes on if the node that carries it out is lost. If the node has the only copy of a volume, it needs *--force*, as do *node remove* and *node replace*.
+
+*cluster restore* _DIRECTORY_ [*--passphrase-file* _FILE_] [*--old-cluster-is-off*] [*--from* _FILE_] [*--force*] [*--dry-run*]
+	Brings a lost cluster back from its repository, on new hosts. See *domus-backup*(7).
 
 *cluster update* [_NODE_...] [*--dry-run*] [*--only-domus*] [*--reboot* _WHEN_] [*--no-wait*] [*--follow*] [*--cancel*]
 	Installs new packages on one host after the other. Guests stay, or leave and come back, as the packages
@@ -182,8 +185,8 @@ With *--apply* the plan is ordered as well, unless a guest or a node has changed
 	Which nodes may fail, alone or _N_ of them together, and which guests would stay down for lack of room, of a node that the rules allow, of their disks or of the majority (exit code 4). _FACT_ asks for places: all
 	nodes of one *rack* fail at once. A fact that no node has is refused (exit code 3). Without these words it asks for what a *reserve* rule keeps free.
 
-*export*
-	The cluster's outline, for *--from* and for other programs: nodes, guests and what they need, without secrets and specifications. A JSON object; *domus-api*(7) tells
+*export* [site _DIRECTORY_]
+	With *site*, it writes the cluster's site into a new directory: see *domus-site*(5). Alone, it prints the cluster's outline, for *--from* and for other programs: nodes, guests and what they need, without secrets and specifications. A JSON object; *domus-api*(7) tells
 	its members. One written by hand needs no more than names and memory:
 
 ```
@@ -260,7 +263,7 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 
 *node drain* _NODE_ [*--with-disks*] [*--no-wait*]
 	Moves its guests away while they run, and takes no new ones. Returns when the node is empty, or
-	says which guests stay and why. That a node is drained outlives its restart.
+	says which guests stay and why. It names the volumes that only this node has. That a node is drained outlives its restart.
 
 *node shutdown* [_NODE_] [*--stop*] [*--no-wait*]
 	Before this node, or that one, is switched off or rebooted: it takes no guests any more, and its guests migrate, or stop and start elsewhere,
@@ -293,13 +296,13 @@ to time. See *domus-agentd*(8) for what becomes of a damaged one.
 	much a node has of a resource of that name: see _resources_ in *domus-guest*(5). _NAME_= takes a fact away. A guest's fact cannot be
 	named like a key of its specification, such as _vcpus_: *guest set* changes those.
 
-*node remove* _NODE_ [*--yes*] [*--no-wait*]
+*node remove* _NODE_ [*--force*] [*--yes*] [*--no-wait*]
 	Forgets a node that is gone for good: its vote, its record and its fence device. Only while it is not
 	there, and when it owns nothing: what it owned needs the proof that it is off first, by its fence device
 	or by *node confirm-off*. If it comes back all the same it takes no part; *cluster join* lets it in as
 	a new one. Asks for the node's name first.
 
-*node replace* _OLD_ _NEW_ [*--yes*] [*--no-wait*]
+*node replace* _OLD_ _NEW_ [*--force*] [*--yes*] [*--no-wait*]
 	Removes _OLD_, but not before _NEW_ is a member or asks to be one (*cluster join* on it, before
 	or after) and has caught up: then _OLD_ goes, and _NEW_ votes in its place. *node list* shows what it
 	waits for; *node remove* _OLD_ ends the waiting. A node with a new disk, and its old name, needs
@@ -353,17 +356,18 @@ status is that of the first failure. With *--json* the result is a list of {name
 	(about to be started again) or *held* (given up after too many failures; the reason says why, and
 	*guest start* tries again). One that can say whether it is *ready* does so too: see *READINESS*.
 
-*guest define* _FILE_ [*--force*] [*--dry-run*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_]
+*guest define* _FILE_ [*--force*] [*--dry-run*] [*--origin* _TEMPLATE_@_VERSION_] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_]
 	Makes a guest of a specification, or changes one that is stopped. Never starts it. "-" is the
 	standard input. See *domus-guest*(5). _FILE_ may also be an xl.cfg, a file of xm, libvirt's domain XML, Proxmox's .conf, a .vmx, an .ovf or an .ova:
 	*domus-formats*(7) describes them and their options. *--dry-run* prints the definition, changes nothing, and needs no agent.
+	With *--origin* a new guest counts as an instance of that template.
 	*domus help xl*, *xm*, *virsh* and *qm* list our commands beside theirs.
 
 *guest export* _GUEST_ [*--format* json|xl|libvirt|proxmox|vmx|ovf]
 	Prints the definition for its next start, and names each key that the format does not carry.
 
 *guest undefine* _GUEST_... [*--force*]
-	Forgets a guest that is stopped. Its volumes are kept.
+	Forgets a guest that is stopped. Its volumes are kept; its saved memory is deleted.
 
 *guest start* _GUEST_... [*--on* _NODE_] [*--force*] [*--no-wait*]
 	From now on the guest is to run: it is started, and started again elsewhere if its node is lost. Returns
@@ -420,7 +424,7 @@ If the guest writes its memory faster than that is sent, the downtime is doubled
 These verbs say what has changed at once and what waits for the next start (*changed* and *pending* in JSON). With *--later* all of it waits. *domus-guest*(5) has the keys.
 
 *guest set* _GUEST_ _NAME_=_VALUE_... [*--later*] [*--force*]
-	As in *memory=2G vcpus=4*. A name that is no key is noted as by *guest fact*, with a warning if it resembles one. A key is noted as a fact too, whatever its value, if the guest or the rules have such a fact already, and so are *os*, *description* and *hostname*.
+	As in *memory=2G vcpus=4*. A name that is no key is noted as by *guest fact*. One that resembles a key exits with 2, unless a guest or a rule has such a fact already. A key is noted as a fact too, whatever its value, if the guest or the rules have such a fact already, and so are *os*, *description* and *hostname*.
 
 *guest disk* add|remove|set _GUEST_ _SIZE_|_VOLUME_|_DISK_ [_KEY_=_VALUE_...] [*--format* raw|qcow2] [*--sparse*] [*--later*] [*--force*]
 	*add* takes a volume, or makes one of a size such as 10G in the pool of the first disk (or *pool=*). _DISK_ is a name such as disk1, or the volume. *remove* keeps the volume. *volume resize* makes a disk larger.
@@ -449,6 +453,9 @@ These verbs say what has changed at once and what waits for the next start (*cha
 
 *template create* _TEMPLATE_ _GUEST_ [*--note* _TEXT_] [*--snapshot* _NAME_]
 	Copies a stopped guest into a new template, or into the next version of one.
+
+*template define* _TEMPLATE_[@_VERSION_] _FILE_ [*--note* _TEXT_]
+	Makes a version of a definition. The volumes that it names become the template's, and are not copied.
 
 *template instance* _TEMPLATE_[@_VERSION_] _NEW_ [_KEY_=_VALUE_...] [*--thin*]
 	Defines a guest with copies of the disks, and an identity of its own.
@@ -534,7 +541,7 @@ DOMUS_SSH='ssh -l root'. If it is empty, or ssh fails, the node is named and the
 	its pool's folder is not there any more; if its file turns up again, remove it by hand. Of a volume that was never ready, Domus
 	removes only what is half made: a whole disk of that name may be another's. That disk stays, and *pool check* names it.
 
-*volume adopt* [_POOL_/]_NAME_ [*--shared*]
+*volume adopt* [_POOL_/]_NAME_ [*--shared*] [*--format* iso]
 	What lies in the pool by that name becomes a volume as it is: a server's disk, or a file or logical volume that *pool check* calls strange. The node that
 	is asked looks at its size and format first. Adopt only what you trust: an image can name other files as its base. What comes from elsewhere is safer with *image import*.
 
@@ -546,15 +553,17 @@ DOMUS_SSH='ssh -l root'. If it is empty, or ssh fails, the node is named and the
 	that very moment: see *volume delete*.
 
 *snapshot create* _GUEST_|_POOL_/_VOLUME_ _NAME_
-	Keeps what a volume, or all that the guest writes, holds at this moment: as if the power had been cut, since
+	Keeps what a volume, or all that only this guest writes, holds at this moment: as if the power had been cut, since
 	the guest is not asked. A raw volume is copied as a whole: its guest goes on, but is not
 	migrated before that is done, or given up (*volume cancel*). If it ends meanwhile, the snapshot has failed.
+	A guest's snapshot also keeps its definition. Shared volumes are left out, and named.
 
 *snapshot list* [_GUEST_|_POOL_/_VOLUME_], *snapshot delete* _GUEST_|_POOL_/_VOLUME_ _NAME_
 	Lists snapshots, and deletes one.
 
 *snapshot revert* _GUEST_|_POOL_/_VOLUME_ _NAME_
-	The guest must be stopped. *What was written since is lost*; later snapshots stay.
+	The guest must be stopped. *What was written since is lost*; later snapshots stay. A guest gets the definition and the disks of that moment back.
+	Disks that were added since are detached, and keep their data. A snapshot of an earlier release has no definition, and reverts the guest's present disks that have it.
 
 *image import* _FILE_|_URL_ [_POOL_/]_NAME_ [*--format* raw|qcow2|iso] [*--sha256* _SUM_]
 	A new volume from a file on the node that is asked: raw, qcow2, vmdk, vhd, vhdx, vdi; an archive with a disk in it (ova); any of
@@ -613,20 +622,44 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 
 *domus-backup*(7) explains these.
 
-*backup create* _GUEST_ [*--to* _PLACE_] [*--full*], *backup cancel* _GUEST_
-	Copies a running or stopped guest into a folder of its node, or gives that up.
+*repository create* _NAME_ _PATH_ [*--passphrase-file* _FILE_] [*--read-only*]
+	Keeps backups and the cluster's configuration in a directory that the nodes mount. Run it again to change *--read-only*.
 
-*backup schedule* _GUEST_ [_KEY_=_VALUE_...|*off*] [*--to* _PLACE_]
-	Makes a backup each day. The keys are daily, weekly, monthly and at; those not named stay as they are. Without any, it shows the schedule.
+*repository list*, *repository show* _REPOSITORY_, *repository check* _REPOSITORY_ [*--full*]
+	The nodes that see it, and the state of its configuration. *check* exits with 1 for a missing mount or a damaged backup.
 
-*backup list* [_GUEST_] [*--in* _PLACE_], *backup show* _GUEST_ [_ID_] [*--in* _PLACE_]
+*repository passphrase* _REPOSITORY_ [*--passphrase-file* _FILE_]
+	Sets the passphrase for configurations that are stored from now on.
+
+*repository adopt* _REPOSITORY_ [*--dry-run*], *repository delete* _REPOSITORY_
+	Lets retention delete a former cluster's backups; forgets the repository, and keeps its files.
+
+*backup create* _GUEST_ [*--to* _REPOSITORY_] [*--full*], *backup cancel* _GUEST_
+	Copies a running or stopped guest, or cancels that.
+
+*backup job* list|show|set|run|verify|delete [_JOB_] [_KEY_=_VALUE_...] [*--to* _REPOSITORY_]
+	Scheduled backups of a set of guests.
+
+*backup schedule* _GUEST_ [_KEY_=_VALUE_...|*off*] [*--to* _REPOSITORY_]
+	Makes a backup of one guest each day. The keys are last, hourly, daily, weekly, monthly and at; those not named stay as they are. Without any, it shows the schedule.
+
+*backup list* [_GUEST_] [*--in* _REPOSITORY_], *backup show* _GUEST_ [_ID_] [*--in* _REPOSITORY_]
 	Shows the backups, or one.
 
-*backup verify* _GUEST_ [_ID_] [*--in* _PLACE_], *backup delete* _GUEST_ _ID_ [*--in* _PLACE_]
-	Compares the checksums; deletes a full backup with the changes after it.
+*backup verify* _GUEST_ [_ID_] [*--in* _REPOSITORY_], *backup delete* _GUEST_ _ID_ [*--in* _REPOSITORY_]
+	Compares the checksums; deletes a full backup with its incremental ones.
 
-*backup restore* _GUEST_ [_ID_] [*--in* _PLACE_] [*--as* _NEW_] [*--only* _DISK_] [*--pool* _POOL_]
-	Brings a guest or one disk back, on new volumes.
+*backup prune* [_GUEST_] [*--in* _REPOSITORY_] [*--dry-run*]
+	Deletes what retention no longer keeps.
+
+*backup restore* _GUEST_ [_ID_] [*--in* _REPOSITORY_] [*--as* _NEW_] [*--only* _DISK_] [*--pool* _POOL_] [*--force*] [*--dry-run*]
+	Brings a guest or one disk back, and keeps the replaced volumes. A guest of Pacemaker needs *--force*.
+
+*backup files* _GUEST_ [_ID_] _PATH_ [*--in* _REPOSITORY_] [*--filesystem* _DEVICE_]
+	Lists a directory inside a backup.
+
+*backup extract* _GUEST_ [_ID_] _PATH_ _TARGET_ [*--in* _REPOSITORY_] [*--filesystem* _DEVICE_]
+	Copies a file or a directory out of a backup, into the directory _TARGET_.
 
 *guest save* _GUEST_... [*--forget*]
 	Ends the guest and keeps its memory, from which *guest start* goes on. *--forget* deletes that memory.

@@ -8,5 +8,7 @@
 /* @what: "node" or "guest". */
 int facts_set(struct cli *cli, const char *what);
 void facts_show(struct cli *cli, const json_t *facts);
+/* A new object: the facts of a manifest or a configuration, as people write them. @typed may be NULL. */
+json_t *facts_as_texts(const json_t *typed);
 
 #endif

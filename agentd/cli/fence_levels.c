@@ -19,13 +19,21 @@ static int number_in(const char *text)
 	return digits && digits < 7 && !text[digits] ? atoi(text) : -1;
 }
 
+int fence_level(const char *word)
+{
+	int level = number_in(word);
+
+	if (!strcmp(word, "fabric"))
+		return LEVEL_FABRIC;
+	return level < 1 || level > MODEL_LEVELS_MAX ? -1 : level;
+}
+
 int fence_add(struct cli *cli)
 {
-	bool fabric = !strcmp(cli->args[1], "fabric");
-	int level = fabric ? LEVEL_FABRIC : number_in(cli->args[1]), ret;
+	int level = fence_level(cli->args[1]), ret;
 	json_t *params, *order;
 
-	if (!fabric && (level < 1 || level > MODEL_LEVELS_MAX))
+	if (level < 0)
 		return cli_error(cli, EXIT_USAGE, "fence add: %s: a level is 1 to 9, or fabric",
 				 cli->args[1]);
 	ret = pairs_take(cli, 3, &params);
@@ -52,7 +60,7 @@ int fence_remove(struct cli *cli)
 			 "the device is removed; later ones have moved up by one number");
 }
 
-static int take_setting(struct cli *cli, const char *arg, json_t *order)
+int fence_take_setting(struct cli *cli, const char *arg, json_t *order)
 {
 	static const struct {
 		const char *word, *key;
@@ -88,7 +96,7 @@ int fence_tune(struct cli *cli)
 		json_object_set(order, kept[i], json_object_get(r.result, kept[i]));
 	reply_clear(&r);
 	for (int i = 1; i < cli->n_args && ret == 0; i++)
-		ret = take_setting(cli, cli->args[i], order);
+		ret = fence_take_setting(cli, cli->args[i], order);
 	return ret
 		       ?: cli_order(cli, METHOD_FENCE_TUNE, json_incref(order),
 				    SAY("the fencing of ", cli->args[0], " is tuned"));

@@ -60,7 +60,9 @@ static int list_own(struct cli *cli, const json_t *guest, made_volumes *own, str
 			 : !is_left_of(cli_str(guest, "name"), volume))
 			continue;
 		buf_printf(names, "%s%s/%s%s", own->n ? ", " : "", v.pool, v.name,
-			   json_array_size(json_object_get(volume, "snapshots")) ? " and its snapshots" : "");
+			   json_array_size(json_object_get(volume, "snapshots"))
+				   ? " and its snapshots"
+				   : "");
 		vec_push(own, v);
 		ret = check_free(cli, all.result, &v);
 	}
@@ -98,7 +100,9 @@ int guest_undefine(struct cli *cli)
 	int ret = cli_call(cli, METHOD_GUEST_SHOW, json_copy(params), &before);
 
 	snprintf(done, sizeof(done), "%s is no more; its volumes are kept", cli->args[0]);
-	ret = ret ?: cli_order(cli, METHOD_GUEST_UNDEFINE, cli_forced(cli, json_incref(params)), done);
+	ret = ret
+		      ?: cli_order(cli, METHOD_GUEST_UNDEFINE, cli_forced(cli, json_incref(params)),
+				   done);
 	if (ret == 0)
 		name_memory(cli, before.result);
 	return ret;

@@ -2,6 +2,7 @@
  * domus guest set. Earlier versions took each word for a fact, so a word that is no setting still is one. */
 #include "change.h"
 #include "facts.h"
+#include "plan.h"
 #include "settings.h"
 
 #include "policy/fact.h"
@@ -31,6 +32,24 @@ static const char *verb_for(const char *name)
 	return NULL;
 }
 
+static bool is_word_in(const char *rules, const char *name)
+{
+	static const char letters[] =
+		"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-.";
+
+	for (size_t len; *rules; rules += len ?: 1) {
+		len = strspn(rules, letters);
+		if (len == strlen(name) && !strncmp(rules, name, len))
+			return true;
+		if (*rules == '#')
+			len = strcspn(rules, "\n");
+		else if (*rules == '"')
+			len = strcspn(rules + 1, "\"\n") + 1 +
+			      (rules[strcspn(rules + 1, "\"\n") + 1] != '\0');
+	}
+	return false;
+}
+
 /* Whether the site has used a key's name for a fact, before there was such a key. */
 static bool is_fact_here(struct change *c, const char *name)
 {
@@ -42,7 +61,22 @@ static bool is_fact_here(struct change *c, const char *name)
 		return true;
 	return strncmp(name, "memory", 6) &&
 	       cli_call(c->cli, METHOD_POLICY_SHOW, NULL, &rules) == 0 &&
-	       strstr(cli_str(rules.result, "text"), name);
+	       is_word_in(cli_str(rules.result, "text"), name);
+}
+
+static bool has_any_guest(struct cli *cli, const char *fact)
+{
+	struct map_iter it = { 0 };
+	const struct guest *g = NULL;
+	struct model *m = NULL;
+	struct reply stamp;
+	bool found = false;
+
+	if (plan_model(cli, &m, &stamp) == 0)
+		while (!found && (g = map_next(m->guests, &it)))
+			found = fact_find(&g->facts, fact);
+	model_free(m);
+	return found;
 }
 
 struct words {
@@ -66,6 +100,11 @@ static int sort_word(struct change *c, const char *word, struct words *w)
 		err_set(&err, -EINVAL, "for %s see: domus guest %s --help", name, verb_for(name));
 	if ((r == -EINVAL && !is_fact) || !strcmp(name, "name"))
 		return change_misuse(c->cli, err.text);
+	if (r < 0 && !no_key && !is_fact && *value && spec_key_near(spec_keys, name) &&
+	    !has_any_guest(c->cli, name))
+		return cli_error(c->cli, EXIT_USAGE,
+				 "guest set: %s; for a fact of that name use `domus guest fact`",
+				 err.text);
 	w->any_setting |= r == 0;
 	if (r < 0 || (is_fact && fact_parse(name, *value ? value : "x", &fact, NULL) == 0))
 		json_object_set_new(w->facts, name, json_string(value));

@@ -43,14 +43,16 @@ static const char *why_left_out(const struct request *q, const json_t *volume, c
 	struct volume_name v = volume_name_of(volume);
 
 	if (q->method == METHOD_SNAPSHOT_CREATE)
-		return has_snapshot(volume, q->name) ? NULL : "is shared, and is not in the snapshot";
+		return has_snapshot(volume, q->name) ? NULL
+						     : "is shared, and is not in the snapshot";
 	if (q->method == METHOD_SNAPSHOT_DELETE)
 		return has_snapshot(volume, q->name) ? "keeps its own snapshot of that name" : NULL;
 	if (!volume_find(json_object_get(after, "volumes"), &v))
 		return "was added after the snapshot; it is detached, and keeps its data";
 	if (cli_bool(volume, "shared"))
 		return "is shared, and was not reverted";
-	return has_snapshot(volume, q->name) ? NULL : "is not in the snapshot, and was not reverted";
+	return has_snapshot(volume, q->name) ? NULL
+					     : "is not in the snapshot, and was not reverted";
 }
 
 static void name_left_out(const struct request *q, const json_t *all, const json_t *after)
@@ -61,8 +63,9 @@ static void name_left_out(const struct request *q, const json_t *all, const json
 	json_array_foreach(json_object_get(q->before.result, "volumes"), i, used) {
 		struct volume_name v = volume_name_of(used);
 		const json_t *volume = volume_find(all, &v);
-		const char *why =
-			volume && !cli_bool(used, "readonly") ? why_left_out(q, volume, after) : NULL;
+		const char *why = volume && !cli_bool(used, "readonly")
+					  ? why_left_out(q, volume, after)
+					  : NULL;
 
 		if (why)
 			cli_error(q->cli, 0, "%s/%s %s", v.pool, v.name, why);

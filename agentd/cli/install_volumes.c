@@ -69,8 +69,9 @@ static int import(struct install *in, const struct volume_name *v, const char *p
 		  const char *format, const char *sha256)
 {
 	return made_add(in->cli, &in->made, METHOD_IMAGE_IMPORT,
-			made_beside(params_of(v, json_pack("{s:s, s:s, s:s*}", "path", path, "format", format,
-					       "sha256", sha256)), in->spec));
+			made_beside(params_of(v, json_pack("{s:s, s:s, s:s*}", "path", path,
+							   "format", format, "sha256", sha256)),
+				    in->spec));
 }
 
 static int make_iso(struct install *in)
@@ -128,10 +129,12 @@ static int make_disk(struct install *in)
 
 	if (in->source.option == OPT_IMAGE)
 		return copy_image(in, format) ?: grow_disk(in);
-	return made_add(in->cli, &in->made, METHOD_VOLUME_CREATE,
-			made_beside(params_of(&in->disk,
-				  json_pack("{s:I, s:s, s:b}", "size", (json_int_t)in->disk_bytes,
-					    "format", format, "sparse", in_folder)), in->spec));
+	return made_add(
+		in->cli, &in->made, METHOD_VOLUME_CREATE,
+		made_beside(params_of(&in->disk, json_pack("{s:I, s:s, s:b}", "size",
+							   (json_int_t)in->disk_bytes, "format",
+							   format, "sparse", in_folder)),
+			    in->spec));
 }
 
 static int make_disc(struct install *in)

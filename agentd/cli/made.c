@@ -3,6 +3,8 @@
  * program are blocked: a wait notices them, and they arrive once the volumes are gone. */
 #include "made.h"
 
+#include "definition.h"
+
 #include <signal.h>
 #include <string.h>
 
@@ -122,22 +124,14 @@ static void add_beside(json_t *params, const char *pool, const char *name)
 						 *pool ? pool : "default", name));
 }
 
-static void add_drive(json_t *params, const json_t *drive)
-{
-	add_beside(params, cli_str(drive, "pool"), cli_str(drive, "volume"));
-}
-
 json_t *made_beside(json_t *params, const json_t *spec)
 {
-	const json_t *drive;
+	json_auto_t *volumes = definition_volumes(spec);
+	const json_t *v;
 	size_t i;
 
-	json_array_foreach(json_object_get(spec, "disks"), i, drive)
-		add_drive(params, drive);
-	json_array_foreach(json_object_get(spec, "cdroms"), i, drive)
-		add_drive(params, drive);
-	add_drive(params, json_object_get(spec, "uefi_vars"));
-	add_drive(params, json_object_get(spec, "tpm_state"));
+	json_array_foreach(volumes, i, v)
+		add_beside(params, cli_str(v, "pool"), cli_str(v, "name"));
 	return params;
 }
 

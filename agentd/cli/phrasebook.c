@@ -65,6 +65,9 @@ const struct phrase phrasebook[] = {
 	{ "snapshot list GUEST", { XEN(""), "snapshot-list", "listsnapshot" } },
 	{ "snapshot revert GUEST NAME", { XEN(""), "snapshot-revert", "rollback" } },
 	{ "snapshot delete GUEST NAME", { XEN(""), "snapshot-delete", "delsnapshot" } },
+	{ "guest save GUEST", { XEN("save"), "save, managedsave", "suspend --todisk" } },
+	{ "backup create GUEST", { XEN(""), "backup-begin", "vzdump" } },
+	{ "backup restore GUEST", { XEN(""), "", "qmrestore" } },
 	{ "pool list", { XEN(""), "pool-list", "" } },
 	{ "volume list", { XEN(""), "vol-list", "" } },
 	{ "volume create NAME SIZE", { XEN(""), "vol-create-as", "" } },
@@ -86,8 +89,7 @@ bool phrasebook_print(FILE *f, const char *tool)
 		if (*p->theirs[t])
 			fprintf(f, "  %-32s  %s\n", p->theirs[t], p->ours);
 	fprintf(f,
-		"\n%s\nDomus saves no guest's memory, pins no processors, and passes no devices "
-		"through.\n"
+		"\n%s\nDomus pins no CPUs, and passes no devices through.\n"
 		"domus guest define reads your files: man 7 domus-formats\n",
 		remarks[t]);
 	return true;
@@ -116,12 +118,16 @@ const char *phrasebook_find(const char *verb)
 const char *phrasebook_option(const char *option)
 {
 	static const char *const rows[][2] = {
-		{ "--all, --live, --online, --full, --persistent",
-		  "leave it out: Domus does so anyway" },
+		{ "--all", "lists show everything; start, stop and their like take the pattern "
+			   "'*', and one backup job covers all guests" },
+		{ "--live, --online",
+		  "leave it out: migrations and changes are live where they can be" },
+		{ "--persistent", "leave it out: a guest stays defined" },
 		{ "--cdrom", "say --media" },
 		{ "--location", "say --netboot" },
 		{ "--config", "say --later" },
-		{ "--remove-all-storage, --purge", "say: domus guest delete GUEST --disks" },
+		{ "--remove-all-storage, --purge",
+		  "`domus guest delete GUEST --disks` deletes a guest with its data" },
 		{ "--copy-storage-all, --with-local-disks", "say --with-disks" },
 		{ "--bwlimit", "say --bandwidth" },
 	};

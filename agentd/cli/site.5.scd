@@ -17,7 +17,9 @@ _NAME_.json
 *site*
 	Statements about everything else.
 
-Other files and subfolders are not read. _/usr/share/doc/domus/examples_ has two whole sites. For a guest that exists, *domus guest export* prints the file; add a line *volume* for each disk, so that an empty cluster can follow the folder too.
+Other files and subfolders are not read. _/usr/share/doc/domus/examples_ has two whole sites.
+
+*domus export site* _DIRECTORY_ writes the site of a running cluster, for which *apply* changes nothing. It needs root and a new or empty directory. Parameters that may be secret go to files in _secrets/_, which git ignores. No data is exported: the lines of ISOs and of templates' disks name files in _images/_ that you supply. *domus guest export* prints one guest's file.
 
 ```
 pool default /srv/domus
@@ -27,7 +29,9 @@ volume db1-data 100G --format qcow2
 guest db1 running
 guest web1 running memory=2G --template web --thin
 fact web1 tier=web
-backup db1 daily=7 weekly=4 --to /mnt/backup
+
+repository nas /mnt/backup --passphrase-file /root/passphrase
+backup-job nightly guests=* daily=7 weekly=4 --to nas
 
 fence n1 fence_ipmilan ip=10.0.9.1 username=admin \\
     password=@/root/ipmi.n1
@@ -42,21 +46,36 @@ A statement has one line, and a backslash at the end continues it. Words are as 
 	Also with the options of *domus pool create*, such as *--lvm* _GROUP_.
 
 *volume* [_POOL_/]_NAME_ [_SIZE_] [_SOURCE_]
-	A missing volume is made, and a smaller one grows. Without a source it is empty, and takes *--format*, *--sparse* and *--shared*. The sources are *--image* _FILE_|_URL_ [*--sha256* _SUM_], *--from* _VOLUME_ [*--thin*], and *--adopt*. A source counts only while the volume is missing: a new image replaces no disk.
+	A missing volume is made, and a smaller one grows. Without a source it is empty, and takes *--format*, *--sparse* and *--shared*. The sources are *--image* _FILE_|_URL_ [*--sha256* _SUM_], *--from* _VOLUME_ [*--thin*], and *--adopt* [*--format iso*]. A source counts only while the volume is missing: a new image replaces no disk.
 
 *guest* _NAME_ [*running*|*stopped*|*absent*] [_KEY_=_VALUE_...] [*--template* _TEMPLATE_[@_VERSION_] [*--thin*]]
 	Whether the guest runs; without that word it stays as it is, and a new guest stays stopped. *absent* stops and undefines it, and keeps its volumes; its file and its other lines may stay.
 
-	The keys are those of *domus-guest*(5). They go over the guest's file, or without a file over its present definition. With *--template* a missing guest becomes an instance, and has no file: see *domus-template*(7). No statement makes a template, so a new cluster needs *domus template create* first.
+	The keys are those of *domus-guest*(5). They go over the guest's file, or without a file over its present definition. With *--template* a missing guest becomes an instance, and has no file: see *domus-template*(7). With a file, *--origin* _TEMPLATE_@_VERSION_ lets a missing guest count as an instance.
+
+*template* _NAME_[@_VERSION_] _FILE_ [*--note* _TEXT_] [*--current*]
+	As *domus template define*, if that version is missing, or without _VERSION_ if the template is. Put _FILE_ into a subdirectory, and give its disks lines *volume*. Versions stand in rising order. The newest becomes current, unless another has *--current*.
 
 *fact* _GUEST_ _NAME_=_VALUE_..., *node* _NODE_ _NAME_=_VALUE_...
 	Facts for rules. _NAME_= takes one away.
 
-*backup* _GUEST_ _KEY_=_VALUE_... *--to* _PLACE_, *backup* _GUEST_ *off*
+*repository* _NAME_ _PATH_ [*--passphrase-file* _FILE_] [*--read-only*]
+	As *domus repository create*.
+
+*backup-job* _NAME_ _KEY_=_VALUE_... *--to* _REPOSITORY_, *backup-job* _NAME_ *absent*
+	As *domus backup job set*. Keys that the line does not name are treated as for *backup*.
+
+*backup* _GUEST_ _KEY_=_VALUE_... *--to* _REPOSITORY_|_PATH_, *backup* _GUEST_ *off*
 	As *domus backup schedule*. A key that the line does not name stays as it is, and gets the mark \*: a lower count deletes backups.
 
 *fence* _NODE_ _AGENT_|*none* [_KEY_=_VALUE_|_KEY_=@_FILE_]... [*--power-on*] [*--force*]
-	As *domus fence set*. Further devices and *fence tune* have no statement.
+	As *domus fence set*.
+
+*fence-device* _NODE_ _LEVEL_|*fabric* _AGENT_ [_KEY_=_VALUE_|_KEY_=@_FILE_]... [*--force*]
+	A further device, as *domus fence add*. It replaces one of the same level and agent whose parameters differ.
+
+*fence-tune* _NODE_ _KEY_=_VALUE_...
+	As *domus fence tune*.
 
 *alert* _NAME_ *mail*|*webhook*|_PROGRAM_|*absent* [_KEY_=_VALUE_|_KEY_=@_FILE_]...
 	As *domus alert set*.
@@ -81,6 +100,12 @@ Apply touches only what the folder names, and deletes no data. So a line that yo
 !  is in the way: apply changes nothing at all
 ?  is only told, such as a guest that the folder does not name
 ```
+
+These get the mark !, with the way out:
+
+- swapping a guest's disk for an older volume, or for one that was created empty;
+- a change that would delete saved memory;
+- an empty disk for a missing guest that has a backup, or in place of a volume that a backup holds. Apply looks in the cluster's repositories, and in the directories that the site names.
 
 Apply restarts no guest. A running guest takes a new definition as with *domus guest edit*. But if the definition takes a disk away, all of it waits, since the guest may have that disk mounted. What waits for the next start keeps the mark \* until *domus guest reboot*.
 

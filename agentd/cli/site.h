@@ -25,11 +25,13 @@ struct statement {
 struct site {
 	const char *folder;
 	VEC(struct statement *) statements;
+	/* Of a cluster's restore, else NULL: POOL/NAME -> {guest, id, disk, in}, where that volume's data is */
+	const json_t *restores;
 	char *rules; /* their path; NULL: the folder has none */
 };
 
-/* Reads the folder cli->args[0], and asks no agent. @ret was zero; site_clear it in any case. */
-int site_read(struct cli *cli, struct site *ret);
+/* Reads the directory @folder, and asks no agent. @ret was zero; site_clear it in any case. */
+int site_read(struct cli *cli, const char *folder, struct site *ret);
 void site_clear(struct site *site);
 struct statement *site_find(const struct site *site, const char *kind, const char *name);
 /* A new string: @path, counted from the folder unless it is absolute. */
@@ -51,10 +53,12 @@ struct site_change {
 	struct buf details; /* lines, without secrets */
 	site_words command; /* the arguments of domus that carry it out */
 	char *input;        /* that command's standard input, or NULL; owned */
-	uint64_t grows_to;  /* of a new volume whose source decides its size: bytes, or 0 */
-	bool speaks;        /* the command's own output is worth showing */
-	bool joins;         /* neighbours with the same verb run as one command */
-	bool starts;        /* the guest is waited for afterwards */
+	json_t *calls; /* NULL, or [[method, params]] that are called instead of the command; owned */
+	char *unlinks;     /* NULL, or a file that is removed instead; owned */
+	uint64_t grows_to; /* of a new volume whose source decides its size: bytes, or 0 */
+	bool speaks;       /* the command's own output is worth showing */
+	bool joins;        /* neighbours with the same verb run as one command */
+	bool starts;       /* the guest is waited for afterwards */
 	bool done;
 };
 /* In the order in which they are carried out. */
@@ -64,7 +68,9 @@ typedef VEC(struct site_change) site_changes;
 int site_plan(struct cli *cli, const struct site *site, site_changes *ret, struct reply *ret_stamp);
 void site_changes_clear(site_changes *changes);
 
-/* Carries the changes out, marks those that are done, and stops at the first failure. */
-int site_run(struct cli *cli, site_changes *changes);
+/* Carries the changes out, and marks those that are done. It stops at the first failure; if it @goes_on, only at that of a pool. */
+int site_run(struct cli *cli, site_changes *changes, bool goes_on);
+/* Prints the changes, asks, and runs them, as --dry-run, --yes and --json say. */
+int site_apply(struct cli *cli, site_changes *changes, const struct reply *stamp, bool goes_on);
 
 #endif

@@ -33,6 +33,8 @@ static int check(struct statement *s)
 				 "%s gets its definition from the template, and from %s too: "
 				 "delete that file, and give KEY=VALUE here",
 				 name_of(s), s->file);
+	if (cli_flag(cli, OPT_ORIGIN) && !s->file)
+		return cli_error(cli, EXIT_USAGE, "--origin goes with a file %s.json", name_of(s));
 	if (cli_flag(cli, OPT_THIN) && !cli_flag(cli, OPT_TEMPLATE))
 		return cli_error(cli, EXIT_USAGE, "--thin goes with --template");
 	return 0;
@@ -57,6 +59,7 @@ int site_plan_undefine(struct site_plan *p, struct statement *s)
 
 	if (!g || !wants(s, "absent"))
 		return 0;
+	site_mind_undefine(p, guest_of(p, s));
 	site_say(site_add(p, SITE_REMOVE, "guest", name_of(s), "its volumes are kept"), "guest",
 		 "undefine", name_of(s), NULL);
 	lookup_remove_guest(p->model, g);
@@ -177,8 +180,10 @@ static int define(struct site_plan *p, struct statement *s)
 		return ret;
 	claim_uuid(p, s);
 	claim_volumes(p, spec);
+	site_mind_new_guest(p, spec);
 	c = site_add(p, SITE_ADD, "guest", spec->name, "from %s", s->file);
 	site_say(c, "guest", "define", "-", NULL);
+	site_pass(c, s, s->cli.n_args, OPT(ORIGIN));
 	c->input = json_dumps(s->definition, JSON_COMPACT);
 	foresee(p, spec);
 	return 0;
@@ -206,17 +211,28 @@ static void check_copies(struct site_plan *p, const json_t *version, const char 
 	}
 }
 
+/* The site may add the template itself. */
+static int choose_template(struct site_plan *p, struct statement *s, struct chosen_template *t)
+{
+	int ret;
+
+	t->version = json_object_get(p->templates, s->cli.options[OPT_TEMPLATE]);
+	if (t->version)
+		return STRCPY(t->title, cli_str(t->version, "title"));
+	p->cli->place = s->place;
+	ret = template_choose(p->cli, s->cli.options[OPT_TEMPLATE], t);
+	p->cli->place = NULL;
+	return ret;
+}
+
 static int instantiate(struct site_plan *p, struct statement *s)
 {
 	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
 	_cleanup_(template_clear) struct chosen_template t = { 0 };
 	json_auto_t *json = NULL;
 	struct site_change *c;
-	int ret;
+	int ret = choose_template(p, s, &t);
 
-	p->cli->place = s->place;
-	ret = template_choose(p->cli, s->cli.options[OPT_TEMPLATE], &t);
-	p->cli->place = NULL;
 	if (ret)
 		return ret;
 	json = json_deep_copy(json_object_get(t.version, "spec"));
@@ -225,6 +241,7 @@ static int instantiate(struct site_plan *p, struct statement *s)
 	if (ret)
 		return ret;
 	check_copies(p, t.version, spec->name);
+	site_mind_new_guest(p, spec);
 	c = site_add(p, SITE_ADD, "guest", spec->name, "an instance of %s", t.title);
 	site_say(c, "template", "instance", t.title, spec->name, NULL);
 	site_pass(c, s, first_setting(s), OPT(THIN));
@@ -255,7 +272,8 @@ static void compare_origin(struct site_plan *p, const struct statement *s, const
 		 cli_str(origin, "name"), (int)cli_int(origin, "version"));
 	if (strcmp(wanted, has) && strcmp(wanted, cli_str(origin, "name")))
 		site_add(p, SITE_DIFFERS, "guest", name_of(s),
-			 "it is %s%s, not of %s; for a new one, without its data, stop it and say: "
+			 "it is %s%s, not of %s, and stays so; a new one loses all its data, and "
+			 "needs: "
 			 "domus guest delete %s --disks",
 			 origin ? "an instance of " : "of no template", origin ? has : "", wanted,
 			 name_of(s));
@@ -331,6 +349,7 @@ static int edit(struct site_plan *p, struct statement *s, const json_t *g)
 		name_pending(p, s, g);
 		return 0;
 	}
+	site_mind_edit(p, g, spec);
 	c = site_add(p, SITE_CHANGE, "guest", spec->name, NULL);
 	buf_str(&c->details, lines.data);
 	site_say(c, "guest", "edit", spec->name, "-", takes_a_disk(runs, spec) ? "--later" : NULL,

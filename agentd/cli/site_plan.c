@@ -4,6 +4,8 @@
 
 #include "plan.h"
 
+#include "hypervisor/spec.h"
+
 #include <stdarg.h>
 #include <stdlib.h>
 
@@ -57,8 +59,19 @@ void site_changes_clear(site_changes *changes)
 		vec_free(&c->command);
 		buf_free(&c->details);
 		free(c->input);
+		free(c->unlinks);
+		json_decref(c->calls);
 	}
 	vec_free(changes);
+}
+
+json_t *site_volume(const struct site_plan *p, const struct spec_disk *drive)
+{
+	struct volume_name v;
+
+	STRCPY(v.pool, drive->pool);
+	STRCPY(v.name, drive->volume);
+	return (json_t *)volume_find(p->volumes, &v);
 }
 
 static int each(struct site_plan *p, const char *kind, site_plan_fn *plan)
@@ -158,6 +171,20 @@ static int fetch_list(struct cli *cli, enum method method, json_t **ret)
 	return rc;
 }
 
+int site_fetch_configuration(struct site_plan *p)
+{
+	return p->configuration ? 0 : fetch_list(p->cli, METHOD_CONFIGURATION, &p->configuration);
+}
+
+/* An agent of an earlier release has none. */
+static json_t *fetch_repositories(struct cli *cli)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+
+	return cli_try(cli, METHOD_REPOSITORY_LIST, NULL, &r) ? json_incref(r.result)
+							      : json_array();
+}
+
 /* What an old state lacks may be there already. */
 static int fetch(struct site_plan *p, struct reply *ret_stamp)
 {
@@ -170,16 +197,32 @@ static int fetch(struct site_plan *p, struct reply *ret_stamp)
 		ret = plan_model(p->cli, &p->model, ret_stamp);
 	if (ret == 0)
 		ret = fetch_list(p->cli, METHOD_VOLUME_LIST, &p->volumes);
+	p->repositories = fetch_repositories(p->cli);
 	return ret ?: each(p, "guest", site_plan_fetch);
 }
 
 static int plan_hosts(struct site_plan *p)
 {
-	int ret = each(p, "node", site_plan_node) ?: each(p, "fence", site_plan_fence);
+	static const struct {
+		const char *kind;
+		site_plan_fn *plan;
+	} passes[] = {
+		{ "node", site_plan_node },
+		{ "fence", site_plan_fence },
+		{ "fence-device", site_plan_fence_device },
+		{ "fence-tune", site_plan_fence_tune },
+		{ "alert", site_plan_alert },
+		{ "pool", site_plan_pool },
+		{ "repository", site_plan_repository },
+		{ "volume", site_plan_volume },
+		{ "template", site_plan_template },
+		{ "template", site_plan_current_version },
+	};
+	int ret = 0;
 
-	if (ret == 0)
-		ret = each(p, "alert", site_plan_alert);
-	return ret ?: each(p, "pool", site_plan_pool) ?: each(p, "volume", site_plan_volume);
+	for (size_t i = 0; ret == 0 && i < ARRAY_SIZE(passes); i++)
+		ret = each(p, passes[i].kind, passes[i].plan);
+	return ret;
 }
 
 /* A guest that goes gives its volumes up before another takes them. */
@@ -195,16 +238,27 @@ static int plan_guests(struct site_plan *p)
 /* A new schedule's first backup would hold a start up, and a guard may find no watchdog: both come last. */
 int site_plan(struct cli *cli, const struct site *site, site_changes *ret, struct reply *ret_stamp)
 {
-	struct site_plan p = { .cli = cli, .site = site, .changes = ret, .guests = json_object() };
+	struct site_plan p = { .cli = cli,
+			       .site = site,
+			       .changes = ret,
+			       .templates = json_object(),
+			       .guests = json_object() };
 	int rc = fetch(&p, ret_stamp) ?: plan_hosts(&p) ?: plan_guests(&p);
 
 	if (rc == 0)
-		rc = each(&p, "backup", site_plan_backup) ?: each(&p, "timing", site_plan_timing) ?: each(&p, "guard", site_plan_guard);
+		rc = each(&p, "backup", site_plan_backup)
+			     ?: each(&p, "backup-job", site_plan_backup_job);
 	if (rc == 0)
+		rc = each(&p, "timing", site_plan_timing) ?: each(&p, "guard", site_plan_guard);
+	if (rc == 0 && !site->restores)
 		name_others(&p);
 	model_free(p.model);
 	json_decref(p.pools);
 	json_decref(p.volumes);
+	json_decref(p.repositories);
+	json_decref(p.templates);
 	json_decref(p.guests);
+	json_decref(p.configuration);
+	json_decref(p.backups);
 	return rc;
 }

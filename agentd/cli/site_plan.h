@@ -12,10 +12,14 @@ struct site_plan {
 	struct cli *cli;
 	const struct site *site;
 	site_changes *changes;
-	/* The next three are the cluster as the changes so far would leave it. */
+	/* The next five are the cluster as the changes so far would leave it. */
 	struct model *model;     /* its guests, nodes, facts and rules */
 	json_t *pools, *volumes; /* as pool.list and volume.list give them */
-	json_t *guests;          /* name -> the guest as guest.show gives it now */
+	json_t *repositories;    /* likewise */
+	json_t *templates; /* NAME@VERSION -> a version that is added; NAME -> the one that becomes current */
+	json_t *guests;        /* name -> the guest as guest.show gives it now */
+	json_t *configuration; /* NULL before site_fetch_configuration */
+	json_t *backups; /* site_safety.c: all that the cluster and the site lead to; NULL: not read yet */
 };
 
 /* Adds the changes that @s asks for. 0, or the exit code after it has told why. */
@@ -23,11 +27,31 @@ typedef int site_plan_fn(struct site_plan *p, struct statement *s);
 site_plan_fn site_plan_pool, site_plan_volume;
 site_plan_fn site_plan_node, site_plan_fact, site_plan_fence, site_plan_alert, site_plan_guard,
 	site_plan_timing, site_plan_backup;
+site_plan_fn site_plan_repository, site_plan_backup_job, site_plan_fence_device,
+	site_plan_fence_tune;
+site_plan_fn site_plan_template, site_plan_current_version;
 site_plan_fn site_plan_stop, site_plan_undefine, site_plan_definition, site_plan_start;
 /* Sorts the changes from @first on, which start or stop guests, as the rules `order` want it. */
 void site_plan_sort(struct site_plan *p, size_t first, bool stops);
 /* Fills p->guests with the guest of @s, if there is one. */
 site_plan_fn site_plan_fetch;
+
+/* Fills p->configuration with the result of that method, which only root may call. */
+int site_fetch_configuration(struct site_plan *p);
+/* The obstacle that there is no such node or guest, which @what says. Returns 0. */
+int site_lacks(struct site_plan *p, const struct statement *s, const char *what);
+/* The member of p->volumes that a drive names, or NULL. */
+struct spec_disk;
+json_t *site_volume(const struct site_plan *p, const struct spec_disk *drive);
+/* The directory that the statement's --to leads to, or "". */
+const char *site_backup_place(const struct site_plan *p, const struct statement *s);
+
+/* site_safety.c: each adds the obstacles that keep data from being lost. @guest is as guest.show gives it. */
+struct guest_spec;
+void site_mind_new_guest(struct site_plan *p, const struct guest_spec *spec);
+void site_mind_edit(struct site_plan *p, const json_t *guest, const struct guest_spec *wanted);
+void site_mind_undefine(struct site_plan *p, const json_t *guest);
+void site_mind_resize(struct site_plan *p, const json_t *volume);
 
 /* A new change, with one line of details unless @fmt is NULL. Valid until the next one is added. */
 struct site_change *site_add(struct site_plan *p, enum site_action action, const char *kind,

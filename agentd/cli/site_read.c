@@ -26,10 +26,17 @@ static const struct kind {
 	  OPT(IMAGE) | OPT(SHA256) | OPT(FROM) | OPT(THIN) | OPT(ADOPT) | OPT(FORMAT) |
 		  OPT(SPARSE) | OPT(SHARED) },
 	{ "guest", "NAME [running|stopped|absent] [KEY=VALUE...] [--template TEMPLATE]", 1, -1,
-	  OPT(TEMPLATE) | OPT(THIN) },
+	  OPT(TEMPLATE) | OPT(THIN) | OPT(ORIGIN) },
+	{ "template", "NAME[@VERSION] FILE [--note TEXT] [--current]", 2, 2,
+	  OPT(NOTE) | OPT(CURRENT) },
+	{ "repository", "NAME PATH [--passphrase-file FILE] [--read-only]", 2, 2,
+	  OPT(PASSPHRASE_FILE) | OPT(READ_ONLY) },
+	{ "backup-job", "NAME absent|KEY=VALUE... --to REPOSITORY", 2, -1, OPT(TO) },
+	{ "fence-device", "NODE LEVEL|fabric AGENT [KEY=VALUE|KEY=@FILE]...", 3, -1, OPT(FORCE) },
+	{ "fence-tune", "NODE KEY=VALUE...", 2, 4, 0 },
 	{ "fact", "GUEST NAME=VALUE...", 2, -1, 0 },
 	{ "node", "NODE NAME=VALUE...", 2, -1, 0 },
-	{ "backup", "GUEST off|KEY=VALUE... [--to PLACE]", 2, 5, OPT(TO) },
+	{ "backup", "GUEST off|KEY=VALUE... [--to PLACE]", 2, 7, OPT(TO) },
 	{ "fence", "NODE AGENT [KEY=VALUE|KEY=@FILE]...", 2, -1, OPT(POWER_ON) | OPT(FORCE) },
 	{ "alert", "NAME mail|webhook|PROGRAM|absent [KEY=VALUE|KEY=@FILE]...", 2, -1, 0 },
 	{ "guard", "on|off [--softdog]", 1, 1, OPT(SOFTDOG) },
@@ -159,7 +166,8 @@ static int parse(const struct site *site, struct statement *s)
 
 	if (!k)
 		return EXIT_USAGE;
-	if (!strcmp(k->name, "fence") || !strcmp(k->name, "alert"))
+	if (!strcmp(k->name, "fence") || !strcmp(k->name, "fence-device") ||
+	    !strcmp(k->name, "alert"))
 		settle_files(site, s);
 	ret = cli_take_args(cli, (int)s->words.n, s->words.v);
 	if (ret)
@@ -171,7 +179,7 @@ static int parse(const struct site *site, struct statement *s)
 	if (cli->n_args < k->min || (k->max >= 0 && cli->n_args > k->max))
 		return cli_error(cli, EXIT_USAGE, "write: %s %s", k->name, k->usage);
 	twin = site_find(site, k->name, cli->args[0]);
-	if (twin)
+	if (twin && strcmp(k->name, "fence-device") != 0)
 		return cli_error(cli, EXIT_USAGE, "%s speaks of %s%s%s too: make one line of both",
 				 twin->place, k->name, *subject(k->name, cli->args[0]) ? " " : "",
 				 subject(k->name, cli->args[0]));
@@ -288,16 +296,16 @@ static int read_entry(struct cli *cli, struct site *site, const char *name)
 	return refuse_near(cli, site, name);
 }
 
-int site_read(struct cli *cli, struct site *site)
+int site_read(struct cli *cli, const char *folder, struct site *site)
 {
 	struct dirent **entries;
-	int ret = 0, n = scandir(cli->args[0], &entries, NULL, alphasort);
+	int ret = 0, n = scandir(folder, &entries, NULL, alphasort);
 
 	if (n < 0)
-		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", cli->noun, cli->args[0],
+		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", cli->noun, folder,
 				 errno == ENOTDIR ? "it is a file: name the folder that holds it"
 						  : strerror(errno));
-	site->folder = cli->args[0];
+	site->folder = folder;
 	for (int i = 0; i < n; i++)
 		if (!strcmp(entries[i]->d_name, "site")) {
 			_cleanup_(mem_freep) char *path = site_path(site, "site");

@@ -7,7 +7,9 @@
 
 #include "policy/text.h"
 
+#include <errno.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #define START_S  1800 /* guests may wait for each other to be ready */
 #define STILL_US 5000000
@@ -116,6 +118,23 @@ static int await_starts(struct cli *cli, const site_changes *changes)
 	return follow(&f, &r);
 }
 
+static int call_all(struct cli *cli, const json_t *calls)
+{
+	const json_t *call;
+	int ret = 0;
+	size_t i;
+
+	json_array_foreach(calls, i, call) {
+		_cleanup_(reply_clear) struct reply r = { 0 };
+
+		ret = ret
+			      ?: cli_call(cli,
+					  (enum method)json_integer_value(json_array_get(call, 0)),
+					  json_copy(json_array_get(call, 1)), &r);
+	}
+	return ret;
+}
+
 /* Runs @first, with the changes up to @end that join it. */
 static int run_one(struct cli *cli, struct site_change *first, const struct site_change *end)
 {
@@ -129,7 +148,13 @@ static int run_one(struct cli *cli, struct site_change *first, const struct site
 		vec_push(&words, *word);
 	while (first->joins && last + 1 < end && last[1].joins)
 		vec_push(&words, (++last)->name);
-	ret = run_verb(cli, &words, first->input, first->speaks);
+	if (first->unlinks)
+		ret = unlink(first->unlinks) < 0
+			      ? cli_error(cli, 1, "%s: %s", first->unlinks, strerror(errno))
+			      : 0;
+	else
+		ret = first->calls ? call_all(cli, first->calls)
+				   : run_verb(cli, &words, first->input, first->speaks);
 	vec_free(&words);
 	if (ret == 0 && first->grows_to)
 		ret = grow(cli, first);
@@ -142,26 +167,29 @@ static void tell(struct cli *cli, const struct site_change *c)
 {
 	if (cli_flag(cli, OPT_JSON))
 		return;
-	fprintf(cli->io->out, "%s %s%s%s\n", c->command.v[0], c->command.v[1], *c->name ? " " : "",
-		c->name);
+	fprintf(cli->io->out, "%s %s%s%s\n", c->command.v[0],
+		strcmp(c->command.v[1], "job") ? c->command.v[1] : SAY("job ", c->command.v[2]),
+		*c->name ? " " : "", c->name);
 }
 
-int site_run(struct cli *cli, site_changes *changes)
+int site_run(struct cli *cli, site_changes *changes, bool goes_on)
 {
 	const struct site_change *end = changes->v + changes->n;
 	bool awaits = false;
 	int ret = 0;
 
-	for (struct site_change *c = changes->v; ret == 0 && c < end; c++) {
+	for (struct site_change *c = changes->v; c < end; c++) {
 		if (!c->command.n)
 			continue;
-		if (awaits && !c->starts)
-			ret = await_starts(cli, changes);
+		if (awaits && !c->starts && (ret == 0 || goes_on))
+			ret = await_starts(cli, changes) ?: ret;
+		if (ret && !goes_on)
+			return ret;
 		awaits = c->starts;
-		if (ret == 0)
-			tell(cli, c);
-		if (ret == 0 && !c->done)
-			ret = run_one(cli, c, end);
+		tell(cli, c);
+		if (!c->done)
+			ret = run_one(cli, c, end) ?: ret;
+		goes_on = goes_on && (c->done || strcmp(c->kind, "pool") != 0);
 	}
-	return ret == 0 && awaits ? await_starts(cli, changes) : ret;
+	return awaits && (ret == 0 || goes_on) ? await_starts(cli, changes) ?: ret : ret;
 }

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A site's facts, fence devices, recipients of alerts, schedules, timing profile and guard. */
+ * A site's facts, fence devices, recipients of alerts, timing profile and guard. */
 #include "site_plan.h"
 
-#include "backup.h"
 #include "pairs.h"
 
 #include "hypervisor/spec.h"
 #include "policy/fact.h"
 #include "policy/timing.h"
 
-#include <errno.h>
 #include <unistd.h>
 
 /* Sets or unsets one NAME=VALUE in @have, and appends a line if that is a change. */
@@ -58,7 +56,7 @@ static int compare_facts(struct site_plan *p, struct statement *s, facts *have, 
 	return 0;
 }
 
-static int lacks(struct site_plan *p, const struct statement *s, const char *what)
+int site_lacks(struct site_plan *p, const struct statement *s, const char *what)
 {
 	const struct statement *guest = site_find(p->site, "guest", s->cli.args[0]);
 
@@ -73,14 +71,14 @@ int site_plan_node(struct site_plan *p, struct statement *s)
 {
 	struct node *n = model_node_named(p->model, s->cli.args[0]);
 
-	return n ? compare_facts(p, s, &n->facts, "node", "set") : lacks(p, s, "node");
+	return n ? compare_facts(p, s, &n->facts, "node", "set") : site_lacks(p, s, "node");
 }
 
 int site_plan_fact(struct site_plan *p, struct statement *s)
 {
 	struct guest *g = model_guest(p->model, s->cli.args[0]);
 
-	return g ? compare_facts(p, s, &g->facts, "guest", "fact") : lacks(p, s, "guest");
+	return g ? compare_facts(p, s, &g->facts, "guest", "fact") : site_lacks(p, s, "guest");
 }
 
 /* The agent tells no value of a parameter, and tells only root whether they are right. */
@@ -136,7 +134,7 @@ int site_plan_fence(struct site_plan *p, struct statement *s)
 	const json_t *device = cli_member(r.result, "node", s->cli.args[0]);
 
 	if (ret || !device)
-		return ret ?: lacks(p, s, "node");
+		return ret ?: site_lacks(p, s, "node");
 	compare_word(cli_str(device, "agent"), agent, &lines);
 	if (*agent && power_on != cli_bool(device, "power_on"))
 		buf_printf(&lines, "%s --power-on\n", power_on ? "with" : "without");
@@ -214,80 +212,5 @@ int site_plan_timing(struct site_plan *p, struct statement *s)
 		     same ? " with a short token" : "", s->cli.args[0]);
 	site_say(c, "cluster", "timing", NULL);
 	site_pass(c, s, 0, OPT(KEEP_TOKEN));
-	return 0;
-}
-
-static void say_schedule(const json_t *b, struct buf *out)
-{
-	if (!cli_int(b, "daily") && !cli_int(b, "weekly") && !cli_int(b, "monthly")) {
-		buf_str(out, "off");
-		return;
-	}
-	backup_schedule_out(b, out);
-	buf_printf(out, " to %s", cli_str(b, "place"));
-}
-
-/* As `backup schedule` does, it keeps what the statement does not name. */
-static int read_schedule(struct statement *s, json_t *b)
-{
-	const char *place = s->cli.options[OPT_TO];
-
-	if (s->cli.n_args == 2 && !strcmp(s->cli.args[1], "off"))
-		return json_object_clear(b);
-	for (int i = 1; i < s->cli.n_args; i++)
-		if (!backup_take_setting(s->cli.args[i], b))
-			return cli_error(&s->cli, EXIT_USAGE,
-					 "cannot read %s: " BACKUP_SCHEDULE_HINT, s->cli.args[i]);
-	if (!cli_int(b, "daily") && !cli_int(b, "weekly") && !cli_int(b, "monthly"))
-		return cli_error(&s->cli, EXIT_USAGE, BACKUP_SCHEDULE_HINT);
-	if (!place || place[0] != '/')
-		return cli_error(&s->cli, EXIT_USAGE, "name the place, as in: --to /mnt/backup");
-	return json_object_set_new(b, "place", json_string(place));
-}
-
-/* A count that fell to zero unasked would delete backups, so a person has to decide. */
-static void name_unnamed(struct site_plan *p, struct statement *s, const struct buf *wanted)
-{
-	_cleanup_(buf_free) struct buf named = { 0 };
-	json_auto_t *alone = json_object();
-
-	for (int i = 1; i < s->cli.n_args; i++)
-		backup_take_setting(s->cli.args[i], alone);
-	json_object_set_new(alone, "place", json_string(s->cli.options[OPT_TO] ?: ""));
-	say_schedule(alone, &named);
-	if (strcmp(named.data, wanted->data))
-		site_add(p, SITE_DIFFERS, "backup", s->cli.args[0],
-			 "it is %s, and keeps what %s does not name", wanted->data, s->place);
-}
-
-int site_plan_backup(struct site_plan *p, struct statement *s)
-{
-	_cleanup_(buf_free) struct buf has = { 0 }, wanted = { 0 };
-	_cleanup_(reply_clear) struct reply r = { 0 };
-	const char *name = s->cli.args[0];
-	json_auto_t *b = json_object();
-	struct site_change *c;
-	int ret;
-
-	if (!model_guest(p->model, name))
-		return lacks(p, s, "guest");
-	if (client_call(&p->cli->client, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name), &r) ==
-	    REPLY_OK)
-		json_object_update(b, json_object_get(r.result, "backups"));
-	say_schedule(b, &has);
-	ret = read_schedule(s, b);
-	say_schedule(b, &wanted);
-	if (ret == 0)
-		name_unnamed(p, s, &wanted);
-	if (ret || !strcmp(has.data, wanted.data))
-		return ret;
-	if (cli_flag(&s->cli, OPT_TO) && access(s->cli.options[OPT_TO], F_OK) < 0 &&
-	    errno == ENOENT)
-		site_add(p, SITE_OBSTACLE, "backup", name,
-			 "this node has no folder %s: make or mount it on each node",
-			 s->cli.options[OPT_TO]);
-	c = site_add(p, SITE_CHANGE, "backup", name, "%s -> %s", has.data, wanted.data);
-	site_say(c, "backup", "schedule", NULL);
-	site_pass(c, s, 0, OPT(TO));
 	return 0;
 }

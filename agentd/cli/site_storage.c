@@ -58,7 +58,7 @@ static int check_options(struct cli *cli)
 		cli_option_set allows;
 	} rows[] = { { OPT_IMAGE, OPT(IMAGE) | OPT(SHA256) | OPT(FORMAT) },
 		     { OPT_FROM, OPT(FROM) | OPT(THIN) | OPT(FORMAT) },
-		     { OPT_ADOPT, OPT(ADOPT) | OPT(SHARED) } };
+		     { OPT_ADOPT, OPT(ADOPT) | OPT(SHARED) | OPT(FORMAT) } };
 	cli_option_set allowed = OPT(FORMAT) | OPT(SPARSE) | OPT(SHARED);
 	const char *with = "an empty volume";
 
@@ -129,6 +129,15 @@ static int copy(struct site_plan *p, struct statement *s, const struct wish *w)
 	return 0;
 }
 
+static void restore(struct site_plan *p, const struct wish *w, const json_t *source)
+{
+	site_say(site_add(p, SITE_ADD, "volume", w->name, "from backup %s/%s",
+			  cli_str(source, "guest"), cli_str(source, "id")),
+		 "backup", "restore", cli_str(source, "guest"), cli_str(source, "id"), "--in",
+		 cli_str(source, "in"), "--only", cli_str(source, "disk"), "--as", w->v.name,
+		 "--pool", w->v.pool, NULL);
+}
+
 static void make(struct site_plan *p, struct statement *s, const struct wish *w)
 {
 	bool adopts = cli_flag(&s->cli, OPT_ADOPT);
@@ -153,18 +162,22 @@ static bool is_shared(const struct statement *s)
 	if (image)
 		return format ? !strcmp(format, "iso")
 			      : fnmatch("*.iso?([?#]*)", image, FNM_EXTMATCH | FNM_CASEFOLD) == 0;
-	return cli_flag(&s->cli, OPT_SHARED);
+	return cli_flag(&s->cli, OPT_SHARED) || (format && !strcmp(format, "iso"));
 }
 
 static int add(struct site_plan *p, struct statement *s, const struct wish *w)
 {
-	bool has_source = cli_flag(&s->cli, OPT_IMAGE) || cli_flag(&s->cli, OPT_FROM);
+	const json_t *backup = json_object_get(p->site->restores, w->name);
+	bool has_source = backup || cli_flag(&s->cli, OPT_IMAGE) || cli_flag(&s->cli, OPT_FROM),
+	     adopts = cli_flag(&s->cli, OPT_ADOPT);
 	struct site_change *c;
 	int ret = 0;
 
 	if (!cli_member(p->pools, "name", w->v.pool))
 		site_add(p, SITE_OBSTACLE, "volume", w->name,
 			 "there is no pool %s: add the line: pool %s PATH", w->v.pool, w->v.pool);
+	else if (backup)
+		restore(p, w, backup);
 	else if (cli_flag(&s->cli, OPT_IMAGE))
 		import(p, s, w);
 	else if (cli_flag(&s->cli, OPT_FROM))
@@ -176,10 +189,13 @@ static int add(struct site_plan *p, struct statement *s, const struct wish *w)
 	c = &p->changes->v[p->changes->n - 1];
 	if (c->action == SITE_ADD && has_source && w->size) {
 		c->grows_to = w->size;
-		buf_printf(&c->details, "grown to %s\n", s->cli.args[1]);
+		if (!p->site->restores)
+			buf_printf(&c->details, "grown to %s\n", s->cli.args[1]);
 	}
-	json_array_append_new(p->volumes, json_pack("{s:s, s:s, s:b}", "pool", w->v.pool, "name",
-						    w->v.name, "shared", is_shared(s)));
+	json_array_append_new(p->volumes,
+			      json_pack("{s:s, s:s, s:b, s:b, s:b}", "pool", w->v.pool, "name",
+					w->v.name, "shared", is_shared(s), "planned", !adopts,
+					"created_empty", !has_source && !adopts));
 	return 0;
 }
 
@@ -195,6 +211,8 @@ static void compare(struct site_plan *p, struct statement *s, const struct wish 
 
 	text_bytes(&has, size);
 	text_bytes(&wanted, w->size);
+	if (size < w->size)
+		site_mind_resize(p, volume);
 	if (size < w->size && cli_int(volume, "templates"))
 		site_add(p, SITE_OBSTACLE, "volume", w->name,
 			 "it belongs to a template, and cannot grow");

@@ -5,6 +5,8 @@
 #include "base/mem.h"
 #include "policy/text.h"
 
+#include <stdlib.h>
+
 static void take(struct chosen_template *t, json_t *version)
 {
 	t->version = version;
@@ -21,6 +23,23 @@ json_t *template_version(const json_t *whole, const char *number)
 		if (!strcmp(number, NUM(cli_int(version, "version"))))
 			return version;
 	return NULL;
+}
+
+int template_read_title(struct cli *cli, const char *word, char ret_name[static 64],
+			int64_t *ret_version)
+{
+	size_t len = strcspn(word, "@");
+	const char *digits = word + len + (word[len] == '@');
+
+	snprintf(ret_name, 64, "%.*s", (int)len, word);
+	*ret_version = strtol(digits, NULL, 10);
+	if (len > TEMPLATE_NAME_MAX || !name_is_fine(ret_name) || strlen(digits) > 9 ||
+	    digits[strspn(digits, "0123456789")] || (word[len] && !*ret_version))
+		return cli_error(cli, EXIT_USAGE,
+				 "%s: write NAME or NAME@VERSION; a name is up to %d letters, "
+				 "digits, '.', '-' and '_'",
+				 word, TEMPLATE_NAME_MAX);
+	return 0;
 }
 
 int template_turn(struct cli *cli, struct chosen_template *t, const char *word)

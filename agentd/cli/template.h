@@ -5,6 +5,8 @@
 
 #include "cli.h"
 
+#define TEMPLATE_NAME_MAX 40 /* leaves room for ".v123" and the endings of its volumes' names */
+
 struct chosen_template {
 	struct reply reply;      /* of template.list */
 	json_t *whole, *version; /* borrowed from it */
@@ -19,6 +21,9 @@ int template_turn(struct cli *cli, struct chosen_template *t, const char *word);
 /* Chooses the version before the chosen one. */
 int template_turn_back(struct cli *cli, struct chosen_template *t);
 void template_clear(struct chosen_template *t);
+/* Splits NAME or NAME@VERSION of a new version. @ret_version 0: none is named. */
+int template_read_title(struct cli *cli, const char *word, char ret_name[static 64],
+			int64_t *ret_version);
 /* That version of a template as template.list gives it, or NULL. Borrowed; it tells nothing. */
 json_t *template_version(const json_t *whole, const char *number);
 

@@ -23,6 +23,8 @@
 #define POOL		MAY(NAME, pool)
 #define SIZE		NEEDS_NUMBER(size, 1, SIZE_MAX_BYTES)
 #define AS_OF		MAY_NUMBER(as_of, 1, INT64_MAX)
+#define COUNTS		MAY_NUMBER(keep_last, 0, 1000), MAY_NUMBER(hourly, 0, 1000), MAY_NUMBER(daily, 0, 1000), \
+			MAY_NUMBER(weekly, 0, 1000), MAY_NUMBER(monthly, 0, 1000)
 #define OF_SNAPSHOT	POOL, MAY(NAME, name), MAY(NAME, guest), NEEDS(NAME, snapshot)
 
 #define METHOD(kind, handler, name, role, help, ...) { METHOD_##kind, { __VA_ARGS__ }, api_##handler },
@@ -89,8 +91,9 @@ struct api *api_new(const struct env *env, struct engine *engine, api_reply_fn *
 	return api;
 }
 
-void api_connect(struct api *api, struct side *side)
+void api_connect(struct api *api, struct side *side, struct service *repositories)
 {
+	api->repositories = repositories;
 	meter_connect(api->meter, side);
 }
 
@@ -100,6 +103,7 @@ void api_free(struct api *api)
 		return;
 	engine_watch(api->engine, NULL, NULL);
 	dispatch_free(api->dispatch);
+	engine_abandon(api->engine, api);
 	api_ledger_gone(api, NULL);
 	vec_free(&api->checking);
 	api_fence_gone(api);
@@ -189,6 +193,19 @@ bool api_order(struct api *api, struct call *call, struct command *c)
 	call->abandon = order_abandon;
 	call_wait(call, PROTO_ORDER_MS, api_order_late);
 	return true;
+}
+
+static void proposed(void *ctx, const struct err *err, uint64_t index)
+{
+	(void)ctx, (void)err, (void)index;
+}
+
+void api_propose(struct api *api, const struct command *c)
+{
+	struct command_id id;
+	struct err err;
+
+	engine_submit(api->engine, c, proposed, api, &id, &err);
 }
 
 void api_order_checked(struct api *api, struct call *call, struct command *c, const struct err *err)

@@ -17,7 +17,9 @@ typedef void api_reply_fn(void *ctx, struct ipc_client *client, const char *text
  */
 struct api;
 struct api *api_new(const struct env *env, struct engine *engine, api_reply_fn *reply, void *ctx);
-void api_connect(struct api *api, struct side *side);	/* to the other nodes, for their guests' figures */
+/* @side: to the other nodes, for their guests' figures. Both outlive it; @repositories may be NULL. */
+struct service;
+void api_connect(struct api *api, struct side *side, struct service *repositories);
 void api_free(struct api *api);	/* abandons waiting requests, unanswered. Accepts NULL */
 
 void api_request(struct api *api, struct ipc_client *client, const struct peer *peer,

@@ -3,32 +3,62 @@
 #include "api_priv.h"
 
 #include "policy/backup.h"
+#include "policy/backup_job.h"
 #include "policy/records.h"
+#include "policy/repository.h"
 #include "policy/text.h"
 
 #define ALARMS_MAX 20 /* one missing folder can fail the backups of all guests */
+
+/* "": the place of its schedule or its last backup, if it has one. */
+static const char *usual_path(const struct model *m, const struct guest *g)
+{
+	if (g->backups && g->backups->place[0])
+		return "";
+	if (g->backups && g->backups->turns.n)
+		return backup_job_path(m, g->backups->turns.v->job);
+	return m->repositories.n == 1 ? m->repositories.v->path : "";
+}
+
+/* The parameter path is a directory, or a repository's name. Only root may name other directories. */
+static void order_to_place(struct api *api, struct call *call, struct command *c)
+{
+	const struct model *m = engine_model(api->engine);
+	const char *given = call->params.path;
+	const struct guest *g = api_guest(api, call);
+	const struct repository *r = repository_named(m, given);
+
+	if (!g || (*given && !strchr(given, '/') && m->repositories.n &&
+		   !api_repository(api, call, given)))
+		return;
+	STRCPY(c->text, r ? r->path : *given ? given : usual_path(m, g));
+	if (call->peer.role < ROLE_ROOT &&
+	    !repository_at(m, c->text[0] || !g->backups ? c->text : g->backups->place))
+		call_fail(call, REPLY_DENIED,
+			  "only root may back up to a directory that is no repository");
+	else
+		api_order(api, call, c);
+}
 
 void api_backup_create(void *ctx, struct call *call)
 {
 	struct command c = api_command(ctx, call, CMD_BACKUP_CREATE);
 
-	STRCPY(c.text, call->params.path);
 	c.ok = call->params.full;
-	if (api_guest(ctx, call))
-		api_order(ctx, call, &c);
+	order_to_place(ctx, call, &c);
 }
 
 void api_backup_schedule(void *ctx, struct call *call)
 {
 	struct command c = api_command(ctx, call, CMD_BACKUP_SCHEDULE);
 
-	STRCPY(c.text, call->params.path);
+	c.keep_last = (uint32_t)call->params.keep_last;
+	c.hourly = (uint32_t)call->params.hourly;
 	c.daily = (uint32_t)call->params.daily;
 	c.weekly = (uint32_t)call->params.weekly;
 	c.monthly = (uint32_t)call->params.monthly;
 	c.size = call->params.at;
-	if (api_guest(ctx, call))
-		api_order(ctx, call, &c);
+	order_to_place(ctx, call, &c);
 }
 
 void api_backup_cancel(void *ctx, struct call *call)
@@ -47,6 +77,15 @@ void api_backups_json(struct jsonw *j, const struct guest *g)
 	record_json(&backups_record, g->backups, j);
 }
 
+/* Another job's success has cleared the guest's text. */
+static const char *failing_job(const struct guest *g)
+{
+	for (size_t i = 0; g->backups && i < g->backups->turns.n; i++)
+		if (g->backups->turns.v[i].retry_us)
+			return g->backups->turns.v[i].job;
+	return NULL;
+}
+
 void api_backup_alarms(struct api *api, struct jsonw *j)
 {
 	int64_t now = env_wall(&api->env).us;
@@ -56,8 +95,14 @@ void api_backup_alarms(struct api *api, struct jsonw *j)
 
 	while ((g = map_next(engine_model(api->engine)->guests, &it))) {
 		bool failed = g->backups && g->backups->failed[0];
+		const char *job = failed ? NULL : failing_job(g);
 
-		if ((failed || backup_is_overdue(g, now)) && ++n <= ALARMS_MAX)
+		if (!(failed || job || backup_is_overdue(g, now)) || ++n > ALARMS_MAX)
+			continue;
+		if (job)
+			jsonw_str(j, SAY("the backup of ", g->name, " by job ", job,
+					 " failed; see `domus events`"));
+		else
 			jsonw_str(j, SAY("the backup of ", g->name,
 					 failed ? " failed " : " is overdue", g->backups->failed));
 	}

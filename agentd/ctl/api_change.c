@@ -35,6 +35,7 @@ void api_volume_clone(void *ctx, struct call *call)
 	STRCPY(c.at, call->params.snapshot);
 	c.ok = call->params.thin;
 	c.freezes = call->params.force;
+	api_interrupt_export(ctx, c.text[0] ? c.text : c.pool, c.from);
 	if (api_volume_name_ok(ctx, call, c.pool, c.name))
 		api_order(ctx, call, &c);
 }

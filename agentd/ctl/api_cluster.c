@@ -195,6 +195,8 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 	api_guard_alarms(engine_model(api->engine), &s, j);
 	api_levels_alarms(engine_model(api->engine), j);
 	api_backup_alarms(api, j);
+	api_backup_job_alarms(engine_model(api->engine), j);
+	api_repository_alarms(engine_model(api->engine), j);
 	api_alert_alarms(engine_model(api->engine), j);
 	api_copies_alarms(engine_model(api->engine), j);
 	api_update_alarms(engine_model(api->engine), j);
@@ -225,6 +227,7 @@ void api_status(void *ctx, struct call *call)
 	operations_json(engine_model(api->engine), j);
 	api_timing_json(engine_model(api->engine), j);
 	api_update_json(engine_model(api->engine), j);
+	api_uncovered_json(engine_model(api->engine), j);
 	jsonw_object_end(j);
 	call_answer(call);
 }

@@ -177,6 +177,34 @@ void api_guest_define(void *ctx, struct call *call)
 	order_define(ctx, call, CMD_GUEST_DEFINE);
 }
 
+/* The places of devices are the backup's, and so is the CPU model if the nodes still offer it. */
+void api_guest_restore(void *ctx, struct call *call)
+{
+	_cleanup_(draft_clear) struct draft d = { 0 };
+	const struct model *m = engine_model(((struct api *)ctx)->engine);
+	struct command c = api_command(ctx, call, CMD_GUEST_RESTORE);
+	struct err err = { 0 };
+
+	if (!draft_read(ctx, call, false, &d))
+		return;
+	spec_complete(d.wanted);
+	STRCPY(c.name, d.wanted->name);
+	STRCPY(c.from, call->params.from);
+	c.guest = definition_of_spec(d.wanted, call->params.cpu[0] ? call->params.cpu : d.cpu);
+	if (definition_check_offers(m, c.guest, NULL) < 0) {
+		command_free(&c);
+		c.guest = definition_of_spec(d.wanted, d.cpu);
+	}
+	if (api_restore_complete(call, &c, &err) == 0 && !call->params.dry_run) {
+		order_checked(ctx, call, &c);
+		return;
+	}
+	if (!err.code && nic_check(m, c.guest, &err) == 0)
+		definition_check_offers(m, c.guest, &err);
+	api_order_checked(ctx, call, &c, &err);
+	command_free(&c);
+}
+
 void api_template_instance(void *ctx, struct call *call)
 {
 	order_define(ctx, call, CMD_TEMPLATE_INSTANCE);

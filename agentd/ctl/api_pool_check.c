@@ -145,12 +145,23 @@ static void late(void *ctx, struct call *call)
 	call_fail(call, REPLY_FAILED, "%s: the pool's place does not answer: is its disk there?", call->params.name);
 }
 
+static void look_at(struct api *api, struct call *call, const struct pool_conf *conf, storage_list_fn *done)
+{
+	struct err err = { 0 };
+
+	if (engine_look_list(api->engine, conf, done, call, &err) < 0) {
+		call_fail_err(call, &err);
+		return;
+	}
+	call->abandon = abandon;
+	call_wait(call, PROTO_ORDER_MS, late);
+}
+
 /* Lists @pool as this node sees it now, for @done with the call. */
 static void look(struct api *api, struct call *call, const char *pool, storage_list_fn *done)
 {
 	const struct pool *p = model_pool(engine_model(api->engine), pool);
 	struct pool_conf conf = { 0 };
-	struct err err = { 0 };
 
 	if (!p) {
 		call_fail(call, REPLY_NOT_FOUND, "pool %s: there is none of this name: see 'domus pool list'", pool);
@@ -159,12 +170,35 @@ static void look(struct api *api, struct call *call, const char *pool, storage_l
 	STRCPY(conf.name, p->name);
 	STRCPY(conf.backend, p->backend);
 	STRCPY(conf.path, p->path);
-	if (engine_look_list(api->engine, &conf, done, call, &err) < 0) {
-		call_fail_err(call, &err);
+	look_at(api, call, &conf, done);
+}
+
+static void probed(void *ctx, const struct err *err, const struct volume_info *volumes, size_t n)
+{
+	struct call *call = ctx;
+	struct jsonw *j;
+
+	call->abandon = NULL;
+	if (err->code) {
+		call_fail(call, reply_code_of_errno(err->code), "%s", err->text);
 		return;
 	}
-	call->abandon = abandon;
-	call_wait(call, PROTO_ORDER_MS, late);
+	j = call_result(call);
+	jsonw_array(j);
+	for (size_t i = 0; i < n; i++)
+		jsonw_str(j, volumes[i].name);
+	jsonw_array_end(j);
+	call_answer(call);
+}
+
+void api_pool_probe(void *ctx, struct call *call)
+{
+	struct pool_conf conf = { 0 };
+
+	STRCPY(conf.name, call->params.name);
+	STRCPY(conf.backend, call->params.backend);
+	STRCPY(conf.path, call->params.path);
+	look_at(ctx, call, &conf, probed);
 }
 
 void api_pool_check(void *ctx, struct call *call)
@@ -186,6 +220,7 @@ static void seen(void *ctx, const struct err *err, const struct volume_info *vol
 		call_fail(call, REPLY_NOT_FOUND, "volume %s/%s: nothing of that name lies there: see 'domus pool check %s'", c.pool, c.name, c.pool);
 	} else {
 		c.node = engine_model(api->engine)->level >= 9 ? api_own_node(api) : 0;
+		c.medium = c.node && !strcmp(c.format, "iso");
 		c.size = found->size;
 		STRCPY(c.format, found->format);
 		STRCPY(c.from, found->base);

@@ -26,6 +26,8 @@ struct api {
 	struct transfer out, in;
 	VEC(struct visitor *) visitors;		/* api_visit.c's: under way */
 	struct meter *meter;
+	struct service *repositories;		/* NULL in tests */
+	struct mono note_listing_at;		/* api_catalog.c's */
 };
 
 /* Of init, join and import: answers when this node is a member that has caught up; or at once when @r says why not. */
@@ -55,6 +57,8 @@ bool api_order(struct api *api, struct call *call, struct command *c);
  * @c is about the node that was asked.
  */
 void api_order_checked(struct api *api, struct call *call, struct command *c, const struct err *err);
+/* Proposes @c for nobody: its outcome is not awaited. Orders that follow are applied after it. */
+void api_propose(struct api *api, const struct command *c);
 /* Its outcome is not known in time: answers so. */
 void api_order_late(void *ctx, struct call *call);
 /* An order that names nothing but call's guest, its kind and what the caller has set in @c. */
@@ -136,6 +140,19 @@ void api_installation_json(struct jsonw *j, const struct guest *g);
 void api_copies_define(struct api *api, struct command *c);
 void api_copies_json(const struct model *m, const struct volume *v, struct jsonw *j);
 void api_copies_alarms(const struct model *m, struct jsonw *j);
+
+/* api_repository.c; NULL: the call is answered. */
+const struct repository *api_repository(struct api *api, struct call *call, const char *name);
+/* The call waits for the service, which was given it as its context; or fails with @err if @started is negative. */
+void api_await_repository(struct call *call, int started, const struct err *err);
+void api_repository_alarms(const struct model *m, struct jsonw *j);
+/* A template's disk that is being copied into a repository gives way to the order that follows. */
+void api_interrupt_export(struct api *api, const char *pool, const char *name);
+/* api_backup_job.c: the key "without_backups", once there is a job. */
+void api_uncovered_json(const struct model *m, struct jsonw *j);
+void api_backup_job_alarms(const struct model *m, struct jsonw *j);
+/* api_restore.c: adds to CMD_GUEST_RESTORE what is not its definition. */
+int api_restore_complete(const struct call *call, struct command *c, struct err *ret_err);
 
 /* check_sites.c */
 void api_sites_alarms(const struct model *m, struct jsonw *j);

@@ -45,7 +45,7 @@ static void order_snapshot(struct api *api, struct call *call, enum command_kind
 	STRCPY(c.detail, call->params.snapshot);
 	if (s && kind == CMD_SNAPSHOT_REVERT)
 		c.guest = definition_to_revert_to(m, g, s);
-	if (c.guest) {
+	if (s && c.guest) {
 		c.kind = CMD_GUEST_REVERT;
 		c.epoch = s->index;
 	}

@@ -41,23 +41,26 @@ void api_template_use(void *ctx, struct call *call)
 	api_order(ctx, call, &c);
 }
 
-void api_template_delete(void *ctx, struct call *call)
-{
-	struct command c = template_command(ctx, call, CMD_TEMPLATE_DELETE);
-
-	api_order(ctx, call, &c);
-}
-
-static bool has_origin(const struct model *m, const struct guest *g)
+static void interrupt_exports(struct api *api, const struct guest_template *t)
 {
 	const struct template_version *version;
+	const struct guest_volume *used;
+
+	vec_each(version, &t->versions)
+		vec_each(used, &version->definition->volumes)
+			api_interrupt_export(api, used->pool, used->name);
+}
+
+void api_template_delete(void *ctx, struct call *call)
+{
+	const struct model *m = engine_model(((struct api *)ctx)->engine);
+	struct command c = template_command(ctx, call, CMD_TEMPLATE_DELETE);
 	const struct guest_template *t;
 
 	vec_each(t, &m->templates)
-		vec_each(version, &t->versions)
-			if (version->index == g->origin.index)
-				return true;
-	return false;
+		if (!strcmp(t->name, c.name))
+			interrupt_exports(ctx, t);
+	api_order(ctx, call, &c);
 }
 
 void api_origin_json(struct jsonw *j, const struct model *m, const struct guest *g)
@@ -66,7 +69,7 @@ void api_origin_json(struct jsonw *j, const struct model *m, const struct guest 
 		return;
 	jsonw_key(j, "template");
 	jsonw_object(j);
-	jsonw_kv_bool(j, "deleted", !has_origin(m, g));
+	jsonw_kv_bool(j, "deleted", !model_has_origin(m, g));
 	jsonw_kv_str(j, "name", g->origin.name);
 	jsonw_kv_u64(j, "version", g->origin.version);
 	jsonw_object_end(j);

@@ -3,6 +3,7 @@
 #include "api_priv.h"
 #include "placement.h"
 
+#include "policy/apply/volume_again.h"
 #include "policy/copies.h"
 #include "policy/sites.h"
 #include "base/mem.h"
@@ -364,6 +365,11 @@ static const char *doing(const struct volume *v)
 	return v->task ? op_kind_text(v->task->kind) : v->operation ? "copy" : NULL;
 }
 
+static bool is_reached(const struct model *m, const struct volume *v)
+{
+	return !v->site || volume_worker(m, v);
+}
+
 static void volume_json(const struct model *m, const struct volume *v, struct jsonw *j)
 {
 	volume_users users = model_volume_users(m, v->pool, v->name);
@@ -373,6 +379,10 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 	jsonw_kv_str(j, "access", volume_access_text(volume_access_by(&users, v->shared != 0)));
 	jsonw_kv_str(j, "base", v->base[0] ? v->base : NULL);
 	api_copies_json(m, v, j);
+	if (v->created)
+		jsonw_kv_u64(j, "created", v->created);
+	if (v->created_empty)
+		jsonw_kv_bool(j, "created_empty", true);
 	jsonw_kv_str(j, "doing", doing(v));
 	jsonw_kv_str(j, "format", v->format[0] ? v->format : "raw");
 	jsonw_kv_str(j, "guest", g ? g->name : NULL);
@@ -381,6 +391,8 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 		jsonw_kv_bool(j, "read_only", true);
 	jsonw_kv_u64(j, "per_cent", v->per_cent);
 	jsonw_kv_str(j, "pool", v->pool);
+	if (!is_reached(m, v))
+		jsonw_kv_bool(j, "out_of_reach", true);
 	jsonw_kv_str(j, "reason", v->reason);
 	jsonw_kv_bool(j, "shared", v->shared != 0);
 	jsonw_kv_u64(j, "size", v->size);

@@ -9,13 +9,14 @@
 #include "engine/engine.h"
 
 struct ctl;
+struct service;
 
 /*
  * Listens at once. @suffix: NULL, or what tells this agent's socket from others' on the host.
  * @env must be that of a running base/loop.h; @engine and @side outlive it. -EADDRINUSE when another agent
  * listens there, -EINVAL for a bad suffix.
  */
-int ctl_new(const struct env *env, struct engine *engine, struct side *side, const char *suffix, struct ctl **ret_ctl,
+int ctl_new(const struct env *env, struct engine *engine, struct side *side, struct service *repositories, const char *suffix, struct ctl **ret_ctl,
 	    struct err *ret_err);
 void ctl_free(struct ctl *ctl);		/* accepts NULL */
 

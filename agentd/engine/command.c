@@ -114,6 +114,8 @@ void command_out(const struct command *c, struct buf *out)
 		list_out(&command_lists, "facts", c, out);
 		list_out(&command_lists, "unset", c, out);
 	}
+	if (c->kind == CMD_GUEST_RESTORE)
+		list_out(&command_lists, "facts", c, out);
 	if (c->kind == CMD_POLICY_SET)
 		wire_put_str(out, c->policy);
 	if (c->kind == CMD_REPORT_OFFERS)
@@ -157,7 +159,7 @@ static bool body_in(struct command *c, struct wire *w)
 	if (guest == NO_GUEST)
 		return !w->failed;
 	c->guest = mem_new(struct guest);
-	return guest_in(guest, c->guest, w);
+	return guest_in(guest, c->guest, w) && (c->kind != CMD_GUEST_RESTORE || list_in(&command_lists, "facts", c, w));
 }
 
 int command_in(const void *data, size_t len, struct command *ret, struct err *ret_err)

@@ -4,7 +4,9 @@
 #include "exec_priv.h"
 
 #include "policy/backup.h"
+#include "policy/repository.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -56,20 +58,22 @@ static bool may_go_on(const struct backup_run *run)
 	       (run->job ? holds_guest(run->job, g) : is_steady(run->x, g));
 }
 
-static void report(const struct backup_run *run, const char *id, const char *failure)
+/* @result: the backup's id, and in a second line what retention has done. */
+static void report(const struct backup_run *run, const char *result, const char *failure)
 {
+	size_t len = strcspn(result, "\n");
 	struct command c = { .kind = CMD_REPORT_BACKUP,
 			     .operation = run->wish,
 			     .node = run->x->node,
 			     .ok = !*failure };
 
 	STRCPY(c.name, run->guest);
-	STRCPY(c.detail, id);
-	STRCPY(c.text, failure);
+	snprintf(c.detail, sizeof(c.detail), "%.*s", (int)len, result);
+	STRCPY(c.text, *failure || !result[len] ? failure : result + len + 1);
 	run->x->conf.events->report(run->x->conf.ctx, &c);
 }
 
-static void ended(void *ctx, const struct err *err, const char *id)
+static void ended(void *ctx, const struct err *err, const char *result)
 {
 	struct backup_run *run = ctx, was = *run;
 
@@ -77,7 +81,7 @@ static void ended(void *ctx, const struct err *err, const char *id)
 	if (err->code && (err->code == -ECANCELED || !may_go_on(run)))
 		map_remove(was.x->backups, was.guest);
 	else
-		report(run, id, err->text);
+		report(run, result, err->text);
 	if (was.job)
 		job_called(was.job, &(struct err){ 0 });
 	was.x->conf.events->moved(was.x->conf.ctx);
@@ -100,7 +104,7 @@ static bool begin(struct backup_run *run, const struct guest *g, const struct gu
 	_cleanup_(buf_free) struct buf order = { 0 };
 	struct err err = { .text = "its hypervisor makes no backups" };
 
-	backup_order(run->x->conf.model, g, spec, run->job ? run->job->paths.v : NULL, &order);
+	backup_order(run->x, g, spec, run->job ? run->job->paths.v : NULL, &order);
 	if (!driver->ops->keep ||
 	    driver->ops->keep(driver->drv, d, buf_cstr(&order), ended, run, &run->keeper, &err) < 0)
 		report(run, "", err.text);
@@ -156,6 +160,17 @@ bool backup_gives_way(struct exec *x, const char *guest)
 	return run && run->keeper;
 }
 
+/* A job passes over a stopped guest without volumes, for which no node could work. */
+static uint32_t proposer(const struct model *m, const struct guest *g)
+{
+	const struct repository *r = repository_at(m, backup_next(m, g).path);
+	const struct node *n = r && !backup_held(m, g, 0) && *backup_next(m, g).job
+				       ? repository_worker(m, r, 0)
+				       : NULL;
+
+	return n ? n->id : backup_node(m, g);
+}
+
 /* A node begins one of these at a time. */
 static void look(void *ctx)
 {
@@ -167,8 +182,8 @@ static void look(void *ctx)
 
 	env_timer(&x->conf.env, &x->backups_timer, LOOK_US, look, x);
 	while (!map_count(x->backups) && !c.name[0] && (g = map_next(x->conf.model->guests, &it)))
-		if ((backup_is_due(g, now) || (wish_of(g) && !g->owner.node)) &&
-		    backup_node(x->conf.model, g) == x->node)
+		if ((backup_is_due(x->conf.model, g, now) || (wish_of(g) && !g->owner.node)) &&
+		    proposer(x->conf.model, g) == x->node)
 			STRCPY(c.name, g->name);
 	if (c.name[0] && exec_may_run(x))
 		x->conf.events->report(x->conf.ctx, &c);

@@ -303,7 +303,7 @@ void backups_follow(struct exec *x);
 bool backup_gives_way(struct exec *x, const char *guest);	/* true: its backup is still ending */
 void step_backup(struct job *j);
 /* @paths: of a stopped guest's volumes; else NULL. */
-void backup_order(const struct model *m, const struct guest *g, const struct guest_spec *spec, char *const *paths, struct buf *out);
+void backup_order(const struct exec *x, const struct guest *g, const struct guest_spec *spec, char *const *paths, struct buf *out);
 
 /* op_memory.c */
 void step_save(struct job *j);

@@ -31,13 +31,23 @@ static bool is_settled(const struct job *j, int code)
 	return j->op.kind == OP_VOLUME_DELETE && (code == -ENOENT || (code == -ENODEV && v && v->was_failed));
 }
 
+/* Something else has the new volume's name, or the data that a restore renames is gone. */
+static bool is_not_its_own(const struct job *j, int code)
+{
+	const struct volume *v = target_of(j);
+
+	if (j->op.kind == OP_VOLUME_CREATE)
+		return code == -EEXIST && !is_settled(j, code);
+	return code == -ENOENT && v && v->task && v->task->stored_as[0];
+}
+
 static void worked(void *ctx, const struct err *err)
 {
 	struct job *j = ctx;
 	static const struct err fine;
 
 	j->parts++;
-	j->foreign = j->op.kind == OP_VOLUME_CREATE && err->code == -EEXIST && !is_settled(j, err->code);
+	j->foreign = is_not_its_own(j, err->code);
 	job_called(j, is_settled(j, err->code) ? &fine : err);
 }
 
@@ -68,6 +78,7 @@ static void describe_creation(const struct volume *v, const struct volume_task *
 	if (!t)
 		return;
 	w->from.thin = t->thin;
+	w->from.chain = t->chain;
 	if (!t->from_pool[0])
 		STRCPY(w->from.volume, t->from);
 	STRCPY(w->from.snapshot, t->at);
@@ -90,6 +101,8 @@ static void describe_change(const struct volume *v, const struct volume_task *t,
 	w->sparse = v->sparse;
 	STRCPY(w->name, t->name);
 	STRCPY(w->file, t->file);
+	if (t->stored_as[0])
+		STRCPY(w->volume, t->stored_as);
 	STRCPY(w->format, t->format);
 }
 

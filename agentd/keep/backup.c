@@ -38,8 +38,10 @@ static bool convert(struct keep *k, const json_t *disk)
 		buf_str(&source, "file.filename=");
 		qemu_put_value(&source, qmp_str(disk, "path"));
 	}
-	return RUN(k, "qemu-img", "convert", "-O", "qcow2", "--image-opts", buf_cstr(&source),
-		   place_file(k, disk).text, secret.len ? "--object" : NULL, buf_cstr(&secret));
+	return RUN(k, "qemu-img", "convert", "-O", "qcow2", "-r",
+		   FMT("%uM", (unsigned)qmp_u64(k->order, "mib_per_s")), "--image-opts",
+		   buf_cstr(&source), place_file(k, disk).text, secret.len ? "--object" : NULL,
+		   buf_cstr(&secret));
 }
 
 static bool copy_stopped(struct keep *k)
@@ -67,21 +69,33 @@ static bool copy_running(struct keep *k)
 	return servers_end(k, good);
 }
 
+/* The id, and in a second line what retention has done. Its failure does not fail the backup. */
+static void print_result(struct keep *k)
+{
+	k->cleans = false;
+	k->err = (struct err){ 0 };
+	printf("%s\n", qmp_str(k->manifest, "id"));
+	fflush(stdout);
+	if (HAS(k->manifest, "scheduled") && !keep_apart(k, place_prune))
+		printf("retention failed: %s", k->err.text);
+	else
+		fputs(qmp_str(k->manifest, "pruned"), stdout);
+}
+
 bool keep_backup(struct keep *k)
 {
-	bool runs = *qmp_str(k->order, "stem"), made, good;
+	bool runs = *qmp_str(k->order, "stem"), made;
 
 	begin_manifest(k);
 	if (!json_array_size(json_object_get(k->manifest, "disks")))
 		return keep_fail(k, "the guest has no disk of its own");
 	made = (runs ? copy_running(k) : copy_stopped(k)) && keep_apart(k, place_commit);
-	good = made && (!HAS(k->manifest, "scheduled") || keep_apart(k, place_prune));
 	k->cleans = true;
 	if (runs)
 		live_settle_bitmaps(k, made);
 	if (!made)
 		keep_apart(k, place_sweep);
-	if (good)
-		fputs(qmp_str(k->manifest, "id"), stdout);
-	return good;
+	else
+		print_result(k);
+	return made;
 }

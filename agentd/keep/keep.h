@@ -74,7 +74,7 @@ bool guest_thaw(struct keep *k); /* also after an earlier process */
 struct words place_file(const struct keep *k, const json_t *disk);
 bool place_prepare(struct keep *k); /* chooses the parent by the disks' "since" */
 bool place_commit(struct keep *k);
-bool place_prune(struct keep *k);
+bool place_prune(struct keep *k); /* leaves its outcome in the manifest's "pruned" */
 bool place_sweep(struct keep *k);
 
 /* server.c: one qemu-nbd for each file, which QEMU knows as the node @node. */
@@ -88,7 +88,8 @@ bool live_copy(struct keep *k);
 bool live_sweep(struct keep *k); /* QEMU is as before any backup, but for its bitmaps */
 void live_settle_bitmaps(struct keep *k, bool made);
 
-/* backup.c, memory.c: each prints its result. */
+/* backup.c, memory.c, repository.c: each prints its result. */
+bool keep_repository(struct keep *k);
 bool keep_memory(struct keep *k);
 bool keep_backup(struct keep *k);
 

@@ -11,13 +11,15 @@
 #include "keep.h"
 
 #include "hypervisor/qemu_argv.h"
+#include "hypervisor/qemu_parts.h"
 #include "shelf/shelf.h"
 
 #define OURS          "keep-"
 #define BITMAP        "backup-"
-#define BITMAPS_MAX   4 /* of a disk: one for each place */
-#define WRITE_WAITS_S 5
-#define LOOK_MS       200 /* an event ends the wait earlier */
+#define BITMAPS_MAX   4           /* of a disk: one for each place */
+#define WRITE_WAITS_S 4           /* QEMU 7.2 keeps it as nanoseconds in 32 bits */
+#define SPEED_MIN     (256 << 10) /* bytes a second, at which a job still moves within STALL_S */
+#define LOOK_MS       200         /* an event ends the wait earlier */
 #define CLUSTER       65536
 
 #define NODE(kind, disk) FMT("%s%u", kind, (unsigned)qmp_u64(disk, "slot"))
@@ -31,6 +33,16 @@ static const char *behind(const char *text, const char *prefix)
 static json_t *ask_nodes(struct keep *k)
 {
 	return monitor_ask(k, "query-named-block-nodes", "{s:b}", "flat", 1);
+}
+
+static struct words disk_node(const json_t *disk)
+{
+	struct spec_disk drive = { .at.slot = (uint32_t)qmp_u64(disk, "slot") };
+	char name[32];
+
+	STRCPY(drive.pool, qmp_str(disk, "pool"));
+	STRCPY(drive.volume, qmp_str(disk, "volume"));
+	return keep_words("%s", qemu_node_name(&drive, name));
 }
 
 /* swtpm writes the TPM's state past QEMU: neither a bitmap nor a filter sees that. */
@@ -49,7 +61,7 @@ bool live_look(struct keep *k)
 	json_auto_t *nodes = ask_nodes(k);
 
 	each_disk(disk, k) {
-		const json_t *node = shelf_find(nodes, "node-name", NODE("disk", disk));
+		const json_t *node = shelf_find(nodes, "node-name", disk_node(disk).text);
 		json_t *since = json_object();
 
 		json_object_set_new(disk, "since", since);
@@ -90,11 +102,12 @@ static bool prepare(struct keep *k, const json_t *disk, json_t *tops)
 	uint64_t slot = qmp_u64(disk, "slot");
 
 	if (!server_start(k, disk, NODE(OURS "file", disk)) ||
-	    (!is_tpm(disk) && !add_bitmap(k, NODE("disk", disk), NEW_BITMAP(k))))
+	    (!is_tpm(disk) && !HAS(disk, "medium") &&
+	     !add_bitmap(k, NODE("disk", disk), NEW_BITMAP(k))))
 		return false;
 	if (!is_written(disk))
 		return QMP(k, "blockdev-add", "{s:s, s:s, s:s, s:b}", "driver", "raw", "node-name",
-			   NODE(OURS "view", disk), "file", NODE("disk", disk), "read-only", 1);
+			   NODE(OURS "view", disk), "file", disk_node(disk).text, "read-only", 1);
 	if (slot != SPEC_SLOT_VARS &&
 	    !(QMP(k, "blockdev-add", "o", top_options(slot, NODE("disk", disk))) &&
 	      attach(k, NODE("/machine/peripheral/vdisk", disk), NODE(OURS "top", disk))))
@@ -118,6 +131,17 @@ static bool take_moment(struct keep *k, json_t *tops)
 	return taken;
 }
 
+/* Bytes a second; 0: no limit. The disks are copied side by side, and share the limit by their sizes. */
+static json_int_t speed_of(const struct keep *k, const json_t *disk)
+{
+	double limit = (double)(qmp_u64(k->order, "mib_per_s") << 20), total = 1, share;
+
+	each_disk(one, k)
+		total += (double)qmp_u64(one, "size");
+	share = limit * (double)qmp_u64(disk, "size") / total;
+	return limit > 0 && share < SPEED_MIN ? SPEED_MIN : (json_int_t)share;
+}
+
 /* Few requests at a time leave the guest its share of the disk. */
 static bool add_job(struct keep *k, const json_t *disk, json_t *actions)
 {
@@ -127,6 +151,7 @@ static bool add_job(struct keep *k, const json_t *disk, json_t *actions)
 			  "device", view.text, "target", NODE(OURS "file", disk), "sync", "full",
 			  "auto-dismiss", 0, "x-perf", "max-workers", 4);
 
+	json_object_set_new(job, "speed", json_integer(speed_of(k, disk)));
 	json_array_append_new(actions,
 			      json_pack("{s:s, s:o}", "type", "blockdev-backup", "data", job));
 	if (is_written(disk) &&

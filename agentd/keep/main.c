@@ -9,12 +9,19 @@
 #include <sys/stat.h>
 #include <sys/wait.h>
 
+static bool run_order(struct keep *k)
+{
+	if (*qmp_str(k->order, "action"))
+		return keep_repository(k);
+	return *qmp_str(k->order, "memory") ? keep_memory(k) : keep_backup(k);
+}
+
 static int work(struct keep *k)
 {
 	setsid();
 	if (*qmp_str(k->order, "stem")) /* a QEMU of an earlier version has no home yet */
 		mkdir(FMT("%s" QEMU_HOME, qmp_str(k->order, "stem")), 0700);
-	if (*qmp_str(k->order, "memory") ? keep_memory(k) : keep_backup(k))
+	if (run_order(k))
 		return 0;
 	fputs(k->err.text, stdout);
 	return 1;

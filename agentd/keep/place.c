@@ -2,6 +2,7 @@
  * A new backup on its shelf. It gets its name when all of it is on the disk. All but place_file run by keep_apart. */
 #include "keep.h"
 
+#include "shelf/request.h"
 #include "shelf/shelf.h"
 
 #include <fcntl.h>
@@ -47,10 +48,14 @@ static bool may_follow(const struct keep *k, const json_t *list, const json_t *l
 
 bool place_prepare(struct keep *k)
 {
-	int shelf = mkdir(shelf_path(k).text, 0700) == 0 || errno == EEXIST ? open_shelf(k) : -1;
+	const char *mark = qmp_str(k->order, "mark");
 	json_auto_t *list = NULL;
 	const json_t *last;
+	int shelf;
 
+	if (*mark && request_check_mark(qmp_str(k->order, "place"), mark, &k->err) < 0)
+		return false;
+	shelf = mkdir(shelf_path(k).text, 0700) == 0 || errno == EEXIST ? open_shelf(k) : -1;
 	if (shelf < 0)
 		return refused(k);
 	shelf_sweep(shelf);
@@ -108,21 +113,19 @@ bool place_commit(struct keep *k)
 	return sync_folder(qmp_str(k->order, "place")) || refused(k);
 }
 
-/* The new backup stays also when a wrong clock has made others seem newer. */
 bool place_prune(struct keep *k)
 {
-	int shelf = open_shelf(k);
-	json_auto_t *list = shelf_list(shelf);
+	json_auto_t *result = NULL,
+		    *request =
+			    json_pack("{s:s, s:s, s:s, s:s, s:O}", "action", "prune", "path",
+				      qmp_str(k->order, "place"), "id", qmp_str(k->order, "mark"),
+				      "guest", qmp_str(k->manifest, "guest"), "claims",
+				      json_object_get(k->order, "claims"));
 
-	each_of(backup, list) {
-		const char *full = qmp_str(backup, "full");
-
-		if (backup == shelf_find(list, "full", full) &&
-		    strcmp(full, qmp_str(k->manifest, "full")) &&
-		    !shelf_keeps(list, full, qmp_object(k->order, "keep")) &&
-		    shelf_delete(shelf, list, full, &k->err) < 0)
-			return false;
-	}
+	if (request_run(request, &result, &k->err) < 0)
+		return false;
+	if (qmp_u64(result, "deleted"))
+		json_object_set(k->manifest, "pruned", json_object_get(result, "text"));
 	return true;
 }
 

@@ -83,7 +83,10 @@ GUEST
 VOLUME
 	{pool, name, size, state, reason, access, guest, guests, nodes, format, sparse, shared, base, doing, per_cent, snapshots:[{name, size, time_us}]}.
 	_base_ is null or the volume of its pool that it is a thin copy of. _doing_ is null or what is being done to it. _guests_ are all that are defined with
-	it, and _guest_ is null or one of them.
+	it, and _guest_ is null or one of them. Where they apply it has _created_ (a ledger index), _created\_empty_, and _out\_of\_reach_ (no online node reaches it).
+
+BACKUP
+	Its backup.json, with _directory_, _ours_, and where they apply _owner_ (the guest's present name), _namesake_, _expired_ and _problem_.
 
 LEDGER
 	{node, role, term, promised, open, why_not, committed, applied, digest, cluster_id, store, log:{first, last, durable, entries, bytes},

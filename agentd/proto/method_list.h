@@ -83,7 +83,8 @@ METHOD(UPDATE_SHOW, update_show, "update.show", READ, "UPDATE: the present one, 
 
 METHOD(NODE_LIST, node_list, "node.list", READ, "[NODE]")
 METHOD(NODE_SHOW, node_show, "node.show", READ,
-       "NODE and {only_here:[{pool, name, guest}]}: the volumes that no other node reaches", NEEDS(NODE, node))
+       "NODE and {only_here:[{pool, name, guest}]}: the volumes that no other node reaches",
+       NEEDS(NODE, node))
 METHOD(NODE_DRAIN, node_drain, "node.drain", OPERATE, "its guests leave it, and it takes none",
        NEEDS(NODE, node), AS_OF, MAY(BOOL, with_disks))
 METHOD(NODE_ACTIVATE, node_activate, "node.activate", OPERATE, "ends a drain or a shutdown",
@@ -168,6 +169,9 @@ METHOD(POOL_CHECK, pool_check, "pool.check", READ,
        "the node that is asked finds there, beside what the "
        "ledger says; volumes that are being worked at are left out",
        NEEDS(NAME, name))
+METHOD(POOL_PROBE, pool_probe, "pool.probe", ROOT,
+       "[name]: what the node that is asked finds in a place that need not be a pool yet",
+       NEEDS(NAME, name), NEEDS(NAME, backend), NEEDS(TEXT, path))
 METHOD(POOL_CREATE, pool_create, "pool.create", ROOT, "the node that is asked must see the path",
        NEEDS(NAME, name), MAY(NAME, backend), NEEDS(TEXT, path))
 METHOD(POOL_DELETE, pool_delete, "pool.delete", OPERATE, "no volume and no guest may be of it",
@@ -197,12 +201,13 @@ METHOD(VOLUME_CANCEL, volume_cancel, "volume.cancel", OPERATE,
        "gives up a copy, an import or an export that is under way", POOL, NEEDS(NAME, name))
 METHOD(VOLUME_ADOPT, volume_adopt, "volume.adopt", ROOT,
        "what lies in the pool by that name, as the node that is asked sees it, is a volume from "
-       "now on",
-       POOL, NEEDS(NAME, name), MAY(BOOL, shared))
+       "now on; format: iso for a CD",
+       POOL, NEEDS(NAME, name), MAY(BOOL, shared), MAY(NAME, format))
 METHOD(VOLUME_FORGET, volume_forget, "volume.forget", OPERATE,
        "it is no volume any more; what lies in the pool stays", POOL, NEEDS(NAME, name))
 METHOD(SNAPSHOT_CREATE, snapshot_create, "snapshot.create", OPERATE,
-       "of a volume, or of all that only this guest writes. Like all changes of a volume it goes on until "
+       "of a volume, or of all that only this guest writes. Like all changes of a volume it goes "
+       "on until "
        "`doing` is null; then `reason` says why it was not done, "
        "or nothing",
        OF_SNAPSHOT)
@@ -285,7 +290,7 @@ METHOD(TEMPLATE_LIST, template_list, "template.list", READ,
        "volumes:[{pool, name, size, shared}], spec?}]}]; name: only that one, with spec",
        MAY(NAME, name))
 METHOD(TEMPLATE_ADD, template_add, "template.add", OPERATE,
-       "the version last + 1, which becomes current; the volumes of spec are copies that no guest "
+       "a version above last, which becomes current; the volumes of spec are copies that no guest "
        "has, and cannot change from now on; guest: what it is a copy of",
        NEEDS(NAME, name), NEEDS_NUMBER(version, 1, UINT32_MAX), NEEDS(OBJECT_OR_TEXT, spec),
        MAY(NAME, guest), MAY_AS(TEXT, "note", path))
@@ -308,15 +313,88 @@ METHOD(MEMORY_DISCARD, memory_discard, "memory.discard", OPERATE,
 METHOD(MEMORY_SHARE, memory_share, "memory.share", OPERATE,
        "a fresh clone of the saved guest `from` gets that memory", NEEDS(NAME, name),
        NEEDS(NAME, from))
-METHOD(BACKUP_CREATE, backup_create, "backup.create", ROOT,
-       "path: the place. GUEST's key backups tells the outcome: see domus-backup(7)",
+METHOD(BACKUP_CREATE, backup_create, "backup.create", OPERATE,
+       "path: a repository's name, or for root any directory. GUEST's key backups tells the "
+       "outcome: see domus-backup(7)",
        NEEDS(NAME, name), MAY(TEXT, path), MAY(BOOL, full))
-METHOD(BACKUP_SCHEDULE, backup_schedule, "backup.schedule", ROOT,
+METHOD(BACKUP_SCHEDULE, backup_schedule, "backup.schedule", OPERATE,
        "a backup each day at that minute of UTC, and how many are kept; none: no schedule",
-       NEEDS(NAME, name), MAY(TEXT, path), MAY_NUMBER(daily, 0, 1000), MAY_NUMBER(weekly, 0, 1000),
-       MAY_NUMBER(monthly, 0, 1000), MAY_NUMBER_AS("minute", at, 0, 1439))
+       NEEDS(NAME, name), MAY(TEXT, path), COUNTS, MAY_NUMBER_AS("minute", at, 0, 1439))
 METHOD(BACKUP_CANCEL, backup_cancel, "backup.cancel", OPERATE,
        "gives up a backup that is under way or has failed", NEEDS(NAME, name))
+
+METHOD(BACKUP_LIST, backup_list, "backup.list", READ,
+       "{backups:[BACKUP], total, free, configurations:[{cluster_id, file}]}, read by a node that "
+       "sees the repository; guest: under that name, and that guest's under former names",
+       NEEDS(NAME, repository), MAY(NAME, guest), MAY_NUMBER(timeout_ms, 1, PROTO_WAIT_MAX_MS))
+METHOD(BACKUP_VERIFY, backup_verify, "backup.verify", OPERATE,
+       "begins a task (repository.task) that reads one backup, or all; with an id, guest is the "
+       "backup's directory",
+       NEEDS(NAME, repository), MAY(NAME, guest), MAY_AS(NAME, "id", snapshot),
+       MAY_AS(NAME, "disk", from))
+METHOD(BACKUP_DELETE, backup_delete, "backup.delete", OPERATE,
+       "likewise; deletes a full backup with its incremental ones", NEEDS(NAME, repository),
+       NEEDS(NAME, guest), NEEDS_AS(NAME, "id", snapshot))
+METHOD(BACKUP_PRUNE, backup_prune, "backup.prune", OPERATE,
+       "likewise; deletes what backup.list shows as expired", NEEDS(NAME, repository),
+       MAY(NAME, guest))
+METHOD(BACKUP_CLAIMS, backup_claims, "backup.claims", READ,
+       "for a client that reads that directory itself: the cluster's id, its guests' uuids and "
+       "names, and the retention that applies there",
+       NEEDS(TEXT, path))
+METHOD(BACKUP_NOTE, backup_note, "backup.note", ROOT,
+       "records what such a client has done; deleted, left: the guest's newest backup that it has "
+       "deleted, and the newest that is left",
+       NEEDS_AS(TEXT, "text", path), MAY(NAME, name), MAY_AS(NAME, "deleted", from),
+       MAY_AS(NAME, "left", to))
+METHOD(BACKUP_IMPORT, backup_import, "backup.import", ROOT,
+       "as image.import, of a backup's file and its backing files; a node that sees the repository "
+       "reads them",
+       POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), MAY(NAME, repository),
+       MAY(TEXT, beside))
+METHOD(GUEST_RESTORE, guest_restore, "guest.restore", ROOT,
+       "as guest.define, in one step with swaps: {POOL/NAME: RESTORED,KEPT}, by which the volume "
+       "RESTORED gets that name, and the replaced one is called KEPT. facts replace the guest's. "
+       "Only a new guest takes schedule and template. dry_run checks the definition alone",
+       NEEDS(OBJECT_OR_TEXT, spec), MAY_AS(NAME, "id", snapshot), MAY_AS(OBJECT, "swaps", params),
+       MAY(OBJECT, facts), MAY_AS(OBJECT, "schedule", data), MAY_AS(NAME, "template", from),
+       MAY_NUMBER(version, 0, UINT32_MAX), MAY_NUMBER_AS("revision", index, 0, INT64_MAX),
+       MAY(TEXT, cpu), MAY(BOOL, force), MAY(BOOL, dry_run))
+
+METHOD(BACKUP_JOB_LIST, backup_job_list, "backup.job.list", READ,
+       "[{the parameters of backup.job.set, next_us, verify_us, damaged, covers:[{name, due_us, "
+       "retry_us}]}]; retry_us: after a failure, else 0")
+METHOD(BACKUP_JOB_SET, backup_job_set, "backup.job.set", OPERATE,
+       "creates or replaces a job: see domus-backup(7); at: times as 02:30,14:30",
+       NEEDS(NAME, name), NEEDS(NAME, repository), NEEDS(TEXT, guests), MAY(TEXT, except),
+       MAY_AS(TEXT, "at", times), MAY_NUMBER(every_min, 0, 1440), MAY(TEXT, zone), COUNTS,
+       MAY_NUMBER_AS("mib_per_s", size, 0, 1000000), MAY_NUMBER(verify_days, 0, 1000),
+       MAY(BOOL, disabled))
+METHOD(BACKUP_JOB_DELETE, backup_job_delete, "backup.job.delete", OPERATE, "its backups stay",
+       NEEDS(NAME, name))
+METHOD(BACKUP_JOB_RUN, backup_job_run, "backup.job.run", OPERATE,
+       "its backups are due now; with verify, its verification is", NEEDS(NAME, name),
+       MAY_AS(BOOL, "verify", full))
+
+METHOD(REPOSITORY_LIST, repository_list, "repository.list", READ,
+       "[{name, path, id, read_only, passphrase, adopted_us, seen_by:[node], missing_on:[node], "
+       "configuration:{time_us, complete, problem}}]")
+METHOD(REPOSITORY_CREATE, repository_create, "repository.create", ROOT,
+       "the node that is asked marks the directory, or takes the mark that it has. For an existing "
+       "repository it sets read_only",
+       NEEDS(NAME, name), NEEDS(TEXT, path), MAY(BOOL, read_only))
+METHOD(REPOSITORY_DELETE, repository_delete, "repository.delete", ROOT,
+       "forgets it; the directory stays as it is", NEEDS(NAME, name))
+METHOD(REPOSITORY_SET_KEY, repository_set_key, "repository.set-key", ROOT,
+       "the key for the stored configuration, and its salt, in hex: see domus-backup(7)",
+       NEEDS(NAME, name), NEEDS_AS(TEXT, "key", digest), NEEDS_AS(TEXT, "salt", id))
+METHOD(REPOSITORY_ADOPT, repository_adopt, "repository.adopt", ROOT,
+       "all backups that it has now count as this cluster's", NEEDS(NAME, name))
+METHOD(REPOSITORY_TASK, repository_task, "repository.task", READ,
+       "{action, node, ended, ok, result} of the task that began at this index",
+       NEEDS_NUMBER(index, 1, INT64_MAX))
+METHOD(CONFIGURATION, configuration, "configuration", ROOT,
+       "{configuration, secrets}: what a repository stores of the cluster, not encrypted")
 
 METHOD(RESOURCE_DEFINE, resource_define, "resource.define", ROOT,
        "as guest.define, for a resource of Pacemaker; a text that has defined the guest before is "

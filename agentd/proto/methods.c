@@ -42,6 +42,7 @@ enum role method_role(enum method m)
 #define MAY_NUMBER_AS(name, field, min, max) name "?"
 #define POOL				     "pool?"
 #define SIZE				     "size"
+#define COUNTS				     "keep_last?", "hourly?", "daily?", "weekly?", "monthly?"
 #define AS_OF				     "as_of?"
 #define OF_SNAPSHOT			     "pool?", "name?", "guest?", "snapshot"
 

@@ -13,7 +13,7 @@
 
 /* Limits on what a client may send. */
 #define PROTO_REQUEST_MAX    (128 * 1024)	/* bytes of a request's JSON text */
-#define PROTO_PARAMS_MAX     12			/* of one method */
+#define PROTO_PARAMS_MAX     16			/* of one method */
 #define PROTO_DEPTH_MAX	     16			/* nested objects and arrays */
 #define PROTO_CONNECTIONS    64
 #define PROTO_UNDER_WAY	     16			/* unanswered requests of one connection */

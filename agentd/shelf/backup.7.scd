@@ -2,42 +2,92 @@ domus-backup(7)
 
 # NAME
 
-domus-backup - backups of guests, and saved memory
+domus-backup - repositories, backups, restores, and saved memory
 
 # SYNOPSIS
 
 ```
-domus backup create web1 --to /mnt/backup
-domus backup schedule web1 daily=7 weekly=4 monthly=6 at=02:30
+domus repository create nas /mnt/backup
+domus backup job set nightly guests='*' at=02:30 daily=7 weekly=4
 domus backup list
-domus backup restore web1 --as web1-old
+domus backup restore web1
+domus cluster restore /mnt/backup
 ```
+
+_/usr/share/doc/domus/docs/recovery.md_ shows the steps for a lost file, guest, storage or cluster.
+
+# REPOSITORIES
+
+A repository is a directory that the nodes mount under one path. *repository create* puts the mark _.domus-repository_ into it. A node that does not find the mark writes nothing there, and *domus status* has an alarm. So an unmounted share fills no system disk. Backups that lie in the directory already stay as they are.
+
+*--to* and *--in* take a repository's name. Without *--to* a backup goes where the guest's schedule, last backup or job points, or to the only repository. Without *--in* all repositories are read, and the directory of the guest's schedule. Any node can list, verify, delete and restore; the work is done by one that sees the repository, and leaves an event. Operators may do all this but restore.
+
+Root may also give a path. It need not be a repository. With *--in* _PATH_ the command reads the directory itself, and needs no majority. For *--to* _PATH_ name a directory below the mount point, so that a missing mount is a failure.
+
+*repository check* looks for missing mounts, and for backups that lack a file or that a verification has found damaged. With *--full* it reads all backups. *repository delete* only forgets the repository. If its storage is replaced, run *repository create* again.
+
+## Whose backups they are
+
+A backup belongs to a guest's uuid and to the cluster that made it. *backup list* notes those of a namesake, of a guest that is gone, and of another cluster. Retention leaves them alone.
+
+A backup of an earlier release names no cluster. It counts as ours if this cluster had that guest's schedule before the update.
+
+*repository adopt* makes all present backups count as this cluster's. It first shows what retention would delete then. Use it only when the other cluster is gone.
 
 # MAKING BACKUPS
 
-A _place_ is a folder that exists under the same path on each node that may have the guest. Name a folder below the mount point: then a missing mount is a failure, and fills no system disk. Without *--to* a backup goes to the place of the schedule, or else to that of the last backup. Only root makes and reads backups.
-
-A backup holds the guest's disks and UEFI variables as they were at one moment, its definition, its facts, and the rules about it. The TPM's state is read just after that moment. Media in CD drives and volumes that guests share are left out.
+A backup holds the guest's disks and UEFI variables as they were at one moment, its cloud-init seed, definition, facts and schedule, and the rules about it. The TPM's state is read just after that moment. ISOs, volumes that guests share, snapshots and saved memory are left out.
 
 If the guest has *guest_agent* and its agent answers, its file systems are frozen for that moment, and *backup list* says "frozen". They are thawed also if the node's agent dies. Otherwise the disks are as after a power cut.
 
-A backup copies only the changes since the newest one in its place, also after a migration. It copies a whole disk after a stop or a crash, when the disk is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule). A guest can take turns among four places. A stopped guest is always copied whole.
+A backup is incremental to the newest one in its directory, also after a migration. It copies a whole disk after a stop or a crash, when the disk is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). A guest can take turns among four directories. A stopped guest is always copied whole.
 
-Old data go to the place before the guest overwrites them, so a slow place slows its writes. If a write has waited 5 s, the backup fails and the guest goes on. A backup also fails when the place has taken nothing for 30 s.
+Old data goes to the repository before the guest overwrites it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest goes on. A backup also fails when the repository has taken nothing for 30 s.
 
 A backup gives way to a migration, a start, a stop and any change of the guest's devices or volumes, and begins anew afterwards. It also begins anew after a restart of the agent or the loss of the node. Ctrl-C and *backup cancel* give it up.
 
-# SCHEDULES AND ALARMS
+# JOBS AND SCHEDULES
 
-A schedule makes one backup at once, and then one each day at *at*, which is UTC and 00:00 unless given. A node makes one at a time, and tries a failed one again after an hour.
+*backup job set* _JOB_ _KEY_=_VALUE_... [*--to* _REPOSITORY_] creates or changes a job. Keys that are not named stay as they are.
 
-The last backup of each of the newest *daily* days, *weekly* weeks and *monthly* months is kept. A full backup and the changes after it are deleted together, when none of them is kept. A schedule never deletes a backup that was made by hand.
+*guests*=_TERMS_, *except*=_TERMS_
+	Terms between commas. Each is a pattern of names with \* and ?, or _FACT_=_VALUE_. Guests that match later are covered from the next run on.
 
-*domus status* has an alarm from a failure until the next success, *backup cancel* or the end of the schedule, and when a scheduled backup is 12 hours late. *guest show --json* has the key *backups*: the schedule, *due_us*, the id *last* with its place *last_in*, and why it *failed*. *wanted* is the index of the order under way (*to*, *full* and *scheduled* describe it), and *fulfilled* that of the last one that succeeded.
+*at*=_TIMES_, *every*=_PERIOD_, *zone*=_ZONE_
+	_at=02:30,14:30_ runs twice a day. _at=00:15 every=4h_ runs six times; the period divides a day, and is at least 15 min. The default is 00:00, and the zone UTC. A zone's rules are read when the job is set.
+
+*last*=_N_, *hourly*=_N_, *daily*=_N_, *weekly*=_N_, *monthly*=_N_
+	What to keep; at least one is needed.
+
+*bandwidth*=_SIZE_
+	Per second, for each backup, such as 50M. A node makes one scheduled backup at a time.
+
+*verify*=_DAYS_d
+	So often all backups of the job are read. Damage raises the alert _backup-damaged_.
+
+*enabled*=yes|no
+
+A new job makes its first backups at once; a later change makes none. *backup job run* makes them now and waits, and *backup job verify* begins a verification. Once a job exists, *domus status* names the guests that no job or schedule covers.
+
+*backup schedule* does the same for one guest, once a day. It takes the counts, and *at* in UTC.
+
+A failed backup is tried again after an hour. *domus status* has an alarm from a failure until the next success, *backup cancel* or the end of the schedule. A backup that is 12 hours late has an alarm too, and raises the alert _backup-overdue_.
+
+*guest show --json* has the key *backups*: the schedule, *due_us*, the id *last* with its place *last_in*, and why it *failed*. *wanted* is the index of the order under way (*to*, *full* and *scheduled* describe it), and *fulfilled* that of the last one that succeeded.
+
+# RETENTION
+
+A job or schedule keeps its *last* backups of each guest, and the last one of each of the newest *hourly* hours, *daily* days, *weekly* weeks and *monthly* months that have any. It deletes the others after each of its backups. *backup prune* does so at once, and *--dry-run* shows what would go. A failed deletion is an event, and does not fail the backup.
+
+Retention never deletes:
+
+- a backup that is younger than 24 hours, or that was made by hand;
+- one of another job, guest or cluster, or of a job or schedule that is gone or disabled;
+- a full backup or its incremental ones, while one of that chain is kept.
+
+A damaged backup does not count for its period, so a sound one stays beside it.
 
 # RESTORING
-
-*list*, *show*, *verify*, *restore* and *delete* read the place on the host where you run them. With *--in* they need no knowledge of the guest, so a new cluster can restore from the folder alone. Without _ID_ they mean the newest backup.
 
 ```
 restore web1                       web1, stopped or missing, is as it was
@@ -46,13 +96,53 @@ restore web1 --only disk1          the stopped web1 gets this disk back
 restore web1 --only disk1 --as v   the disk becomes the volume v
 ```
 
-A restore verifies the files first and overwrites nothing: it makes new volumes, in their old pools or in *--pool*, and the guest's former volumes stay until you delete them. It prints the rules, and sets neither rules nor facts nor a schedule.
+Without _ID_, or with *latest*, the newest backup is meant. If that is damaged, missing or a namesake's, the restore stops and names an older one. A renamed guest is restored by its present name.
 
-A disk with changes is first joined into one file in $TMPDIR or /var/tmp, which may take an hour at most. For a larger disk use qemu-img as shown below, and *domus image import*.
+A restore prints its plan first: what becomes of each volume, and what changes in the definition. On a terminal it asks, and *--dry-run* stops there. It verifies the files, and copies them into new volumes, in their old pools or in *--pool*. One last step gives these the old names, and the guest its definition and facts. An interruption before that leaves the guest as it was.
 
-The checksums cover the disks, not backup.json, and find damage, not forgery. Restore only from places that you trust as you trust root: a definition can name files of the host. Where *verify* finds damage it leaves a file _DISK_.damaged, and the next backup copies that disk whole.
+Nothing is overwritten. A replaced volume stays as _NAME_-replaced, with its snapshots, until you delete it. Disks that were added since the backup are detached. Saved memory is deleted, as the plan says. In a replicated pool, and while linked clones or a template need the old volume, the restored one gets a new name instead.
 
-Backups keep the name that the guest had. After *guest rename*, restore them by the old name with *--in* and *--as*.
+A missing guest also gets its schedule back; an existing one keeps its own. *--as* gives none. Rules are printed, and not set.
+
+The checksums cover the disks, not backup.json, and find damage, not forgery. Restore only from directories that you trust as you trust root: a definition can name files of the host. Where *verify* finds damage it leaves a file _DISK_.damaged, and the next backup copies that disk whole.
+
+Until all nodes are updated from an earlier release, restored volumes get new names, and an incremental disk is first joined in $TMPDIR or /var/tmp.
+
+## Single files
+
+```
+domus backup files web1 /etc/nginx
+domus backup extract web1 /etc/nginx/nginx.conf /root
+```
+
+Run them as root on a node that sees the repository and has the package guestfish. libguestfs opens the disks in a small virtual machine, so the host's kernel never mounts them. Paths are those of the guest's tree, with / also for Windows. If no single system is found, choose with *--filesystem*. Encrypted file systems cannot be read.
+
+*extract* replaces no file. What it copies belongs to root, and loses set-uid bits and device files.
+
+# RESTORING A CLUSTER
+
+Each repository gets the cluster's configuration a few seconds after each change: pools, volumes, guests, templates with their disks, facts, rules, jobs, alerts and fence devices. It keeps the ten newest, and the last of each of 30 earlier days.
+
+The repository's passphrase encrypts the parameters of fence devices and alerts, and authenticates the configuration. Without one these parameters are not stored. It does not encrypt or authenticate the backups of guests. Set it with *repository create* or *repository passphrase*, and keep it outside the cluster.
+
+*cluster restore* _DIRECTORY_ runs as root on a new cluster whose hosts mount the repository and the pools. It shows a plan with the marks of *domus-site*(5), which names every program in the configuration, and asks on a terminal.
+
+- A volume that still lies in its pool is adopted as it is. The others come from their guests' newest backups, or are left out. No volume is created empty.
+- A guest that lacks a volume is defined without it, and is not started. The exit status is 1 then.
+- Guests, volumes, alerts and fence devices that this cluster has already stay as they are. Rules and facts are set.
+- Facts and fence devices go to the nodes of the same names.
+- A failure does not stop the other steps. Run the command again to go on.
+
+*--old-cluster-is-off*
+	Your word that no old host runs. Only then guests start, fence devices and schedules are set, jobs are enabled, and the repository is writable. You can run the command without it first, unless a pool's directory still belongs to the old cluster.
+
+*--passphrase-file* _FILE_, *--force*
+	The passphrase; a terminal asks for it. If it is lost, *--force* restores without secrets and without authentication.
+
+*--from* _FILE_
+	Takes an earlier configuration, or chooses among several clusters.
+
+Volumes on a node's own disk come back when the command runs on the node of that name. Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
 
 # SAVED MEMORY
 
@@ -60,13 +150,14 @@ Backups keep the name that the guest had. After *guest rename*, restore them by 
 
 The memory lies unencrypted in a volume _GUEST_-memory-_N_, in the first folder or volume group that has a disk of the guest, or else in the pool default. Domus makes and deletes that volume. No backup holds it.
 
-Saved memory belongs to the disks as they were. So each of these deletes it, and the guest then boots as after a power cut:
+Saved memory belongs to the disks as they were. These delete it and say so, and the guest then boots as after a power cut:
 
 - a start, unless that fails before the memory is read;
-- resizing or reverting one of its volumes;
-- a definition that lacks one of its volumes (as after *backup restore*), has less memory or fewer processors, or another *cpu=best*;
+- a revert, a restore, *guest undefine* and *guest delete*;
 - *ledger import*, since the guest may have run after the export;
-- *guest save --forget*. Say this before you rename the guest, or change a disk past Domus.
+- *guest save --forget*. Run it before you change a disk past Domus.
+
+A rename, a resize of a volume, and a definition that lacks a volume, has less memory or fewer CPUs, or another *cpu=best* are refused while the guest has saved memory.
 
 Other changes wait for the next boot. A guest cannot be saved if it writes a shared volume, or has *cpu* host or max.
 
@@ -94,8 +185,10 @@ _PLACE_/_GUEST_/_ID_/ holds backup.json and one qcow2 file for each disk. _ID_ i
 qemu-img convert -O raw PLACE/web1/ID/disk0.qcow2 disk0.raw
 ```
 
-A folder _ID_.partial is unfinished, and the next backup removes it. So give each cluster a place of its own.
+A directory _ID_.partial is unfinished, and the next backup of that name removes it. So give each running cluster a repository of its own.
+
+_PLACE_/.domus/_CLUSTER-ID_/ holds the configurations as _TIME_.json, and the templates' disks. Such a file has *version* 1 and its *content* in the clear. *sealed* is hex: a nonce of 12 bytes, a tag of 16, and the secrets in AES-256-GCM. The additional data is *content* as compact ASCII JSON with sorted keys. The key is scrypt (N=131072, r=8, p=1) of the passphrase and *salt*.
 
 # SEE ALSO
 
-*domus*(8), *domus-guest*(5), *qemu-img*(1)
+*domus*(8), *domus-guest*(5), *domus-site*(5), *qemu-img*(1)

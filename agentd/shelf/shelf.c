@@ -13,7 +13,6 @@
 #include <openssl/evp.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <time.h>
 #include <unistd.h>
 
 #define ID_LEN       19 /* 20261225-045611-123 */
@@ -128,8 +127,8 @@ static int check_sum(int shelf, const char *file, const char *mark, const char *
 	return read ? err_set(ret_err, -EIO, "%s is damaged: it has another SHA-256", file) : -EIO;
 }
 
-static int check_file(int shelf, const char *id, const json_t *disk, bool thorough,
-		      struct err *ret_err)
+int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thorough,
+		     struct err *ret_err)
 {
 	char file[PATH_MAX], mark[PATH_MAX];
 	struct stat st;
@@ -157,7 +156,7 @@ int shelf_check(int shelf, const json_t *list, const json_t *backup, const char 
 		if (!part)
 			return err_set(ret_err, -EIO,
 				       "%s needs backup %s, which is missing or damaged", disk, id);
-		if (check_file(shelf, id, part, thorough, ret_err) < 0)
+		if (shelf_check_file(shelf, id, part, thorough, ret_err) < 0)
 			return -EIO;
 		if (!json_is_true(json_object_get(part, "changes")))
 			return 0;
@@ -198,39 +197,4 @@ int shelf_delete(int shelf, const json_t *list, const char *full, struct err *re
 			return err_set(ret_err, -EIO, "cannot delete %s: %s", id, strerror(errno));
 	}
 	return 0;
-}
-
-/* A period is the time in which strftime gives one text for @format. The last backup of each counts. */
-static bool period_keeps(const json_t *list, const char *full, const char *uuid, const char *format,
-			 uint64_t count)
-{
-	char last[32] = "", period[32];
-
-	for (size_t i = 0; i < json_array_size(list); i++) {
-		const json_t *b = json_array_get(list, i);
-		time_t time = (time_t)(qmp_u64(b, "time_us") / 1000000);
-		bool stays = !json_is_true(json_object_get(b, "scheduled")) ||
-			     strcmp(qmp_str(qmp_object(b, "definition"), "uuid"), uuid);
-		struct tm tm;
-
-#pragma GCC diagnostic ignored "-Wformat-nonliteral"
-		strftime(period, sizeof(period), format, gmtime_r(&time, &tm));
-		if (!stays && count && strcmp(period, last)) {
-			STRCPY(last, period);
-			count--;
-			stays = true;
-		}
-		if (stays && !strcmp(qmp_str(b, "full"), full))
-			return true;
-	}
-	return false;
-}
-
-bool shelf_keeps(const json_t *list, const char *full, const json_t *keep)
-{
-	const char *uuid = qmp_str(keep, "uuid");
-
-	return period_keeps(list, full, uuid, "%F", qmp_u64(keep, "daily") ?: 1) ||
-	       period_keeps(list, full, uuid, "%G-%V", qmp_u64(keep, "weekly")) ||
-	       period_keeps(list, full, uuid, "%Y-%m", qmp_u64(keep, "monthly"));
 }

@@ -26,11 +26,13 @@ json_int_t shelf_sum(int shelf, const char *file, bool sync, char ret[static SHE
 int shelf_check(int shelf, const json_t *list, const json_t *backup, const char *disk,
 		bool thorough, struct err *ret_err);
 
+/* The same for the one file of @disk in the backup @id. */
+int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thorough,
+		     struct err *ret_err);
+
 /* Deletes the full backup @full and the changes after it, the newest first. */
 int shelf_delete(int shelf, const json_t *list, const char *full, struct err *ret_err);
 /* Removes what interrupted backups and deletions have left. */
 void shelf_sweep(int shelf);
-/* Whether a backup that builds on @full has to stay. @keep: {uuid, daily, weekly, monthly}. Pure. */
-bool shelf_keeps(const json_t *list, const char *full, const json_t *keep);
 
 #endif

@@ -70,7 +70,28 @@ What a script or an operator may notice after an update from an earlier release:
 	It does so once all agents are updated, and *domus status --json* shows it as _level_. Older agents cannot take part from then on. Compare the level with "at least", not with "equal".
 
 *There are more commands*
-	*domus --help* and the completions list *cluster timing*, *guard test* and *pool accept* too.
+	*domus --help* and the completions list *cluster timing*, *cluster restore*, *guard test*, *pool accept*, *template define*, *repository*, and more subcommands of *backup*.
+
+*A restore keeps the volume names*
+	The restored data has the old name, and the replaced volume is _NAME_-replaced. The guest gets its facts back too. If the newest backup is damaged, missing or a namesake's, a restore without _ID_ stops. A guest that an earlier release restored has other names than its site file, and *apply* marks that with !.
+
+*apply swaps no disk for an older or empty one*
+	It marks that with !, and changes nothing. Detach the old disk first with *domus guest disk remove*. It also refuses an empty disk for a missing guest that has a backup.
+
+*Retention keeps more*
+	It deletes nothing younger than 24 hours, and nothing of another cluster. A change of a schedule makes no backup any more. Make each backup directory a repository with *domus repository create*; its backups stay as they are.
+
+*Saved memory is not deleted in passing*
+	A resize, a rename or a definition that would delete it is refused. Run *domus guest save --forget* first.
+
+*A guest's snapshot leaves shared volumes out*
+	Take a snapshot of such a volume by its own name. A revert also brings back the definition, and detaches disks that were added since.
+
+*A node with the only copy of a volume stays*
+	*cluster leave*, *node remove*, *node replace* and *domus setup --leave* need *--force* for it. No disk is carried from shared storage to a node's own directory.
+
+*guest set refuses a mistyped key*
+	A name that resembles a key, and that no fact or rule uses, exits with 2. Use *domus guest fact* for a new fact of such a name.
 
 *The cluster keeps its timings*
 	They are now called the profile _fast_, in which a network outage of a second or two can power off or reset a healthy host. When all hosts are updated, run *domus cluster timing steady*; see *domus-timing*(7). *domus setup* chooses steady for new clusters, and *--timing fast* gives the old result.

@@ -51,11 +51,13 @@ static void raise_lost(struct model *m, const struct node *n)
 	struct line guests = downtime_node_lost(m, n);
 
 	if (guests.text[0])
-		alert_raise(m, ALERT_NODE_LOST, n->name, SAY("it had ", guests.text, "; ", apply_lost_text(m, n).text));
+		alert_raise(m, ALERT_NODE_LOST, n->name,
+			    SAY("it had ", guests.text, "; ", apply_lost_text(m, n).text));
 	else if (node_matters(m, n))
 		alert_raise(m, ALERT_NODE_LOST, n->name, apply_lost_text(m, n).text);
 	else
-		alert_raise(m, ALERT_NODE_LOST, n->name, SAY(n->name, " is ", node_state_text(n->state), ", and had no guests"));
+		alert_raise(m, ALERT_NODE_LOST, n->name,
+			    SAY(n->name, " is ", node_state_text(n->state), ", and had no guests"));
 }
 
 void alert_follow_node(struct model *m, struct node *n)
@@ -82,7 +84,7 @@ bool alert_is_due(const struct model *m, int64_t now_us)
 	while (m->recipients.n && (n = map_next(m->nodes, &it)))
 		if (is_newly_missed(m, n, now_us))
 			return true;
-	return m->recipients.n && downtime_is_due(m, now_us);
+	return m->recipients.n && (downtime_is_due(m, now_us) || backups_newly_overdue(m, now_us));
 }
 
 int apply_alert_due(struct model *m, const struct command *c, struct err *ret_err)
@@ -97,6 +99,7 @@ int apply_alert_due(struct model *m, const struct command *c, struct err *ret_er
 	while ((n = map_next(m->nodes, &it)))
 		alert_follow_node(m, n);
 	downtime_raise(m);
+	backups_raise_overdue(m);
 	return 0;
 }
 

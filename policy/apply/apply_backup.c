@@ -4,62 +4,15 @@
  * The owner of a running guest follows the wish without an operation, so a backup keeps no migration away.
  * For a stopped guest an operation holds the volumes. */
 #include "apply_priv.h"
-#include "volume_again.h"
 
 #include "policy/backup.h"
-#include "policy/sites.h"
+#include "policy/backup_job.h"
+#include "policy/repository.h"
 
 #include <string.h>
 
-#define HOUR_US    (BACKUP_DAY_US / 24)
-#define RETRY_US   HOUR_US
-#define OVERDUE_US (12 * HOUR_US)
-
-bool backup_is_due(const struct guest *g, int64_t now_us)
-{
-	const struct backups *b = g->backups;
-
-	return b && b->due_us && !b->wanted && now_us >= b->due_us && now_us >= b->retry_us;
-}
-
-bool backup_is_overdue(const struct guest *g, int64_t now_us)
-{
-	return g->backups && g->backups->due_us && now_us - g->backups->due_us > OVERDUE_US;
-}
-
-bool backup_holds(const struct volume *v)
-{
-	return v && !v->shared;
-}
-
-static struct volume *held(const struct model *m, const struct guest *g, size_t skip)
-{
-	const struct guest_volume *used;
-
-	vec_each(used, &g->volumes) {
-		struct volume *v = model_volume(m, used->pool, used->name);
-
-		if (backup_holds(v) && !skip--)
-			return v;
-	}
-	return NULL;
-}
-
-uint32_t backup_node(const struct model *m, const struct guest *g)
-{
-	const struct volume *v;
-
-	if (g->owner.node || (!guest_is_dormant(g) && g->state != GUEST_HELD) ||
-	    model_busy_volume(m, g))
-		return g->owner.node;
-	for (size_t i = 0; (v = held(m, g, i)); i++) {
-		const struct node *n = volume_worker(m, v);
-
-		if (n && !sites_out_of_reach(m, g, n->id))
-			return n->id;
-	}
-	return 0;
-}
+#define HOUR_US  (BACKUP_DAY_US / 24)
+#define RETRY_US HOUR_US
 
 static void order_stopped(struct model *m, const struct guest *g)
 {
@@ -69,10 +22,10 @@ static void order_stopped(struct model *m, const struct guest *g)
 
 	if (!n)
 		return;
-	op = volume_operation(m, held(m, g, 0), OP_BACKUP,
+	op = volume_operation(m, backup_held(m, g, 0), OP_BACKUP,
 			      &(struct owner){ n->id, n->incarnation, m->index });
 	STRCPY(op->guest, g->name);
-	for (size_t i = 1; (v = held(m, g, i)); i++) {
+	for (size_t i = 1; (v = backup_held(m, g, i)); i++) {
 		v->operation = op->id;
 		lookup_update_volume(m, v);
 	}
@@ -82,49 +35,79 @@ static void order_stopped(struct model *m, const struct guest *g)
 static int check_place(const struct model *m, struct guest *g, const struct command *c,
 		       struct err *ret_err)
 {
-	if (!held(m, g, 0))
+	if (!backup_held(m, g, 0))
 		return err_set(ret_err, -EINVAL, "%s has no volume of its own", g->name);
 	if (c->text[0] && c->text[0] != '/')
 		return err_set(ret_err, -EINVAL, "the place must be an absolute path");
 	if (!c->text[0] && !(g->backups && g->backups->place[0]))
 		return err_set(ret_err, -EINVAL, "name a folder for the backups of %s: --to /PATH",
 			       g->name);
+	if (repository_check_writable(repository_at(m, c->text[0] ? c->text : g->backups->place),
+				      ret_err) < 0)
+		return -EINVAL;
 	if (!g->backups)
 		g->backups = mem_new(struct backups);
 	return 0;
 }
 
-static void want(struct model *m, struct guest *g, const struct command *c)
+static void want(struct model *m, struct guest *g, const struct command *c, const char *path,
+		 const char *job)
 {
 	struct backups *b = g->backups;
 
 	b->wanted = m->index;
 	b->full = c->ok;
 	b->scheduled = c->kind == CMD_BACKUP_DUE;
-	STRCPY(b->to, c->text[0] ? c->text : b->place);
+	STRCPY(b->to, path);
+	STRCPY(b->job, job);
 	event_add(m, g->name, apply_wanted(c, SAY("is to be backed up to ", b->to)).text);
+}
+
+/* The request would wait for ever. */
+static int check_reach(const struct model *m, const struct guest *g, struct err *ret_err)
+{
+	if (m->level < 9 || !guest_is_dormant(g) || model_busy_volume(m, g) ||
+	    !backup_held(m, g, 0) || backup_node(m, g))
+		return 0;
+	return err_set(ret_err, -EBUSY,
+		       "no online node reaches all volumes of %s; see `domus pool list`", g->name);
 }
 
 int apply_backup_create(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
-	int rc = g ? check_place(m, g, c, ret_err) : -ENOENT;
+	int rc = g ? check_reach(m, g, ret_err) ?: check_place(m, g, c, ret_err) : -ENOENT;
 
 	if (rc < 0)
 		return rc;
 	if (g->backups->wanted)
 		return err_set(ret_err, -EBUSY, "a backup of %s is under way", g->name);
-	want(m, g, c);
+	want(m, g, c, c->text[0] ? c->text : g->backups->place, "");
 	order_stopped(m, g);
 	return 0;
+}
+
+static bool has_data(const struct model *m, const struct guest *g)
+{
+	return backup_held(m, g, 0) && g->install.phase != INSTALL_WAITING &&
+	       g->install.phase != INSTALL_RUNNING;
 }
 
 int apply_backup_due(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = model_guest(m, c->name);
 
-	if (g && backup_is_due(g, m->time_us))
-		want(m, g, c);
+	if (g && backup_is_due(m, g, m->time_us)) {
+		struct backup_due next = backup_next(m, g);
+		struct backup_turn *turn = backup_turn(g, next.job);
+
+		if (turn && !has_data(m, g)) {
+			turn->due_us = backup_job_next(backup_job_named(m, next.job), m->time_us);
+			turn->retry_us = 0;
+			return 0;
+		}
+		want(m, g, c, next.path, next.job);
+	}
 	if (!g || !g->backups || !g->backups->wanted)
 		return err_set(ret_err, -ESTALE, "no backup of %s is due", c->name);
 	order_stopped(m, g);
@@ -138,6 +121,38 @@ static int64_t next_due(const struct backups *b, int64_t now_us)
 	return today > now_us ? today : today + BACKUP_DAY_US;
 }
 
+/* False: @c has no counts, which ends the schedule. */
+static bool take_schedule(struct backups *b, const struct command *c)
+{
+	if (c->text[0])
+		STRCPY(b->place, c->text);
+	b->keep_last = c->keep_last;
+	b->hourly = c->hourly;
+	b->daily = c->daily;
+	b->weekly = c->weekly;
+	b->monthly = c->monthly;
+	b->minute = (uint32_t)(c->size % (24 * 60));
+	return c->keep_last || c->hourly || c->daily || c->weekly || c->monthly;
+}
+
+void backup_restore_schedule(const struct model *m, struct guest *g, const struct command *c)
+{
+	if (c->text[0] != '/' || repository_check_writable(repository_at(m, c->text), NULL) < 0)
+		return;
+	if (!g->backups)
+		g->backups = mem_new(struct backups);
+	if (take_schedule(g->backups, c))
+		g->backups->due_us = next_due(g->backups, m->time_us);
+}
+
+/* The first schedule makes a backup at once. A change makes none, but one that is due stays due. */
+static int64_t due_after_change(const struct model *m, const struct backups *b)
+{
+	if (m->level < 9 || !b->due_us)
+		return m->time_us;
+	return b->due_us <= m->time_us ? b->due_us : next_due(b, m->time_us);
+}
+
 int apply_backup_schedule(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
@@ -147,19 +162,14 @@ int apply_backup_schedule(struct model *m, const struct command *c, struct err *
 	if (rc < 0)
 		return rc;
 	b = g->backups;
-	if (c->text[0])
-		STRCPY(b->place, c->text);
-	b->daily = c->daily;
-	b->weekly = c->weekly;
-	b->monthly = c->monthly;
-	b->minute = (uint32_t)(c->size % (24 * 60));
-	b->due_us = c->daily || c->weekly || c->monthly ? m->time_us : 0;
+	b->due_us = take_schedule(b, c) ? due_after_change(m, b) : 0;
 	b->retry_us = 0;
 	if (!b->due_us) {
 		STRCPY(b->place, b->last_in);
 		b->failed[0] = '\0';
 	}
-	b->scheduled = false; /* a backup under way deletes nothing by the new counts */
+	if (m->level < 9)
+		b->scheduled = false; /* a backup under way deletes nothing by the new counts */
 	event_add(m, g->name,
 		  apply_wanted(c, b->due_us ? SAY("is backed up daily to ", b->place)
 					    : "has no schedule of backups")
@@ -167,14 +177,33 @@ int apply_backup_schedule(struct model *m, const struct command *c, struct err *
 	return 0;
 }
 
-static void settle(const struct model *m, struct backups *b, bool again)
+static void settle_turn(const struct model *m, struct backup_turn *turn, bool again)
 {
-	if (b->scheduled && again)
+	int64_t next_us = backup_job_next(backup_job_named(m, turn->job), m->time_us);
+
+	if (again) {
+		turn->retry_us = m->time_us + RETRY_US < next_us ? m->time_us + RETRY_US : next_us;
+	} else {
+		turn->due_us = next_us;
+		turn->retry_us = 0;
+	}
+}
+
+static void settle(const struct model *m, struct guest *g, bool again)
+{
+	struct backups *b = g->backups;
+	bool of_schedule = b->scheduled && !b->job[0] && b->due_us;
+
+	if (backup_turn(g, b->job))
+		settle_turn(m, backup_turn(g, b->job), again);
+	else if (of_schedule && again)
 		b->retry_us = m->time_us + RETRY_US;
-	else if (b->scheduled)
+	else if (of_schedule)
 		b->due_us = next_due(b, m->time_us);
 	b->wanted = 0;
+	b->job[0] = '\0';
 	b->scheduled = b->full = false;
+	b->overdue = b->overdue && backup_is_overdue(g, m->time_us);
 }
 
 int apply_backup_cancel(struct model *m, const struct command *c, struct err *ret_err)
@@ -186,7 +215,7 @@ int apply_backup_cancel(struct model *m, const struct command *c, struct err *re
 	if (!g->backups || (!g->backups->wanted && !g->backups->failed[0]))
 		return err_set(ret_err, -EINVAL, "no backup of %s is under way or has failed",
 			       g->name);
-	settle(m, g->backups, true);
+	settle(m, g, true);
 	g->backups->failed[0] = '\0';
 	event_add(m, g->name, apply_wanted(c, "its backup is given up").text);
 	return 0;
@@ -208,11 +237,58 @@ int apply_report_backup(struct model *m, const struct command *c, struct err *re
 	}
 	if (c->ok && !b->due_us)
 		STRCPY(b->place, b->to);
-	settle(m, b, !c->ok);
+	settle(m, g, !c->ok);
 	if (!c->ok)
 		alert_raise(m, ALERT_BACKUP_FAILED, g->name, SAY("its backup failed ", b->failed));
 	event_add(m, g->name,
 		  c->ok ? SAY("has the backup ", b->last, " in ", b->to)
 			: SAY("its backup failed ", b->failed));
+	if (m->level >= 9 && c->ok && c->text[0])
+		event_add(m, g->name, SAY(c->text));
 	return 0;
+}
+
+void backup_note_rename(const struct model *m, struct guest *g, const char *old_name)
+{
+	struct backups *b = g->backups;
+
+	if (m->level < 9 || !b)
+		return;
+	for (size_t i = b->former.n; i-- > 0;)
+		if (!strcmp(b->former.v[i].name, old_name) || !strcmp(b->former.v[i].name, g->name))
+			vec_remove(&b->former, i);
+	if (b->former.n == MODEL_FORMER_NAMES_MAX)
+		vec_remove(&b->former, 0);
+	STRCPY(vec_add(&b->former)->name, old_name);
+}
+
+static bool is_newly_overdue(const struct model *m, const struct guest *g, int64_t now_us)
+{
+	return m->level >= 9 && backup_is_overdue(g, now_us) && !g->backups->overdue;
+}
+
+bool backups_newly_overdue(const struct model *m, int64_t now_us)
+{
+	struct map_iter it = { 0 };
+	const struct guest *g;
+
+	while ((g = map_next(m->guests, &it)))
+		if (is_newly_overdue(m, g, now_us))
+			return true;
+	return false;
+}
+
+void backups_raise_overdue(struct model *m)
+{
+	struct map_iter it = { 0 };
+	struct guest *g;
+
+	while ((g = map_next(m->guests, &it))) {
+		if (!is_newly_overdue(m, g, m->time_us))
+			continue;
+		g->backups->overdue = true;
+		alert_raise(m, ALERT_BACKUP_OVERDUE, g->name,
+			    SAY("its backup is more than 12 hours late",
+				g->backups->failed[0] ? "; it failed " : "", g->backups->failed));
+	}
 }

@@ -53,8 +53,10 @@ static int check_rename(const struct model *m, const struct volume *v, const str
 
 	if (!name_is_fine(c->detail) || strlen(c->detail) >= MODEL_NAME_MAX)
 		return refuse(v, -EINVAL, "the new name has to be of letters, digits, '.', '-' and '_'", ret_err);
-	if (model_volume(m, v->pool, c->detail))
+	if (model_volume(m, v->pool, c->detail) || restore_data_under(m, v->pool, c->detail))
 		return refuse(v, -EEXIST, SAY("there is a volume ", c->detail, " already"), ret_err);
+	if (g && m->level >= 9)
+		return refuse(v, -EBUSY, SAY("guest ", g->name, " knows it by this name; detach it first, and attach it again afterwards"), ret_err);
 	return g ? refuse(v, -EBUSY, SAY("guest ", g->name, " knows it by this name: undefine that first"), ret_err) : 0;
 }
 
@@ -94,15 +96,12 @@ static void resized(struct model *m, struct volume *v, const struct volume_task 
 	tell(m, v, SAY("has ", NUM(v->size >> 20), " MiB now"));
 }
 
-/* The record moves to its new key: @v is not valid any more. */
-static void renamed(struct model *m, struct volume *v, const struct volume_task *t)
+struct volume *volume_rename_record(struct model *m, struct volume *v, const char *name)
 {
 	struct volume *moved = mem_dup(v, sizeof(*v));
-	char key[VOLUME_KEY_SIZE], old[MODEL_NAME_MAX];
+	char key[VOLUME_KEY_SIZE];
 
-	STRCPY(old, v->name);
-	tell(m, v, SAY("is called ", t->name, " now"));
-	STRCPY(moved->name, t->name);
+	STRCPY(moved->name, name);
 	memset(&moved->spare, 0, sizeof(moved->spare));	/* that file has the old name */
 	if (v->shared)
 		moved->shared = m->index;	/* nodes may have seen a later epoch of another one of that name */
@@ -113,7 +112,16 @@ static void renamed(struct model *m, struct volume *v, const struct volume_task 
 	volume_key(moved->pool, moved->name, key);
 	map_put(m->volumes, key, moved);
 	lookup_add_volume(m, moved);
-	install_disk_renamed(m, moved, old);
+	return moved;
+}
+
+static void renamed(struct model *m, struct volume *v, const struct volume_task *t)
+{
+	char old[MODEL_NAME_MAX];
+
+	STRCPY(old, v->name);
+	tell(m, v, SAY("is called ", t->name, " now"));
+	install_disk_renamed(m, volume_rename_record(m, v, t->name), old);
 }
 
 static void kept(struct model *m, struct volume *v, const struct volume_task *t)
@@ -328,6 +336,10 @@ void change_done(struct model *m, struct volume *v, const struct command *c)
 
 	if (!v->task)
 		return;
+	if (v->task->stored_as[0]) {
+		restore_renamed(m, v, c);
+		return;
+	}
 	k = change_by(COMMAND_KIND_INVALID, v->task->kind);
 	if (!c->ok) {
 		change_failed(m, v, k, c->text);
@@ -336,6 +348,12 @@ void change_done(struct model *m, struct volume *v, const struct command *c)
 	task = *v->task;
 	volume_rest(m, v);
 	k->done(m, v, &task);
+}
+
+/* After a restore the replaced data has to give up its name first. */
+static bool has_task_left(const struct model *m, const struct volume *v)
+{
+	return v->state == VOLUME_READY && v->task && !v->operation && !(v->task->stored_as[0] && restore_data_under(m, v->pool, v->name));
 }
 
 /* A moment that nobody kept is over, and an image is where its node is. */
@@ -349,7 +367,7 @@ int apply_volume_again(struct model *m, const struct command *c, struct err *ret
 
 	if (!v)
 		return -ENOENT;
-	if (v->state != VOLUME_READY || !v->task || v->operation)
+	if (!has_task_left(m, v))
 		return err_set(ret_err, -ESTALE, "volume %s/%s: there is nothing to go on with", v->pool, v->name);
 	k = change_by(COMMAND_KIND_INVALID, v->task->kind);
 	if (v->task->kind == OP_SNAPSHOT_CREATE || v->task->kind == OP_IMAGE_EXPORT) {
@@ -368,7 +386,7 @@ bool volume_can_go_on(const struct model *m, const struct volume *v)
 	const struct guest *g;
 	struct owner at;
 
-	return v->state == VOLUME_READY && v->task && !v->operation && find_worker(m, v, true, &at, &g, NULL) == 0;
+	return has_task_left(m, v) && find_worker(m, v, true, &at, &g, NULL) == 0;
 }
 
 int apply_report_progress(struct model *m, const struct command *c, struct err *ret_err)

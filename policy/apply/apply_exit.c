@@ -68,8 +68,8 @@ static int check_volumes(const struct model *m, const struct node *n, const stru
 	if (!names.n)
 		return 0;
 	return err_set(ret_err, -EBUSY,
-		       "%s has the only copy of %s; move or back up the data first, or add --force",
-		       n->name, names_line(&names).text);
+		       "%s has the only copy of %s; move it with `domus node drain %s --with-disks`, or back it up and add --force",
+		       n->name, names_line(&names).text, n->name);
 }
 
 static bool stays(const struct node *n, const struct node *leaver)

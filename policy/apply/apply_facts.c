@@ -76,10 +76,12 @@ int apply_facts_set(struct model *m, const struct command *c, struct err *ret_er
 		return err_set(ret_err, -ENOSPC, "more than %d facts: take others away first", FACTS_MAX);
 	if (!change(have, c))
 		return 0;
-	if (c->name[0])
+	if (c->name[0]) {
 		model_guest(m, c->name)->revision = m->index;
-	else
+		backup_jobs_follow(m, model_guest(m, c->name));
+	} else {
 		model_node(m, c->node)->revision = m->index;
+	}
 	return 0;
 }
 

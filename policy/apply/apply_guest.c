@@ -182,6 +182,7 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 	if (g->saved && !memory_fits(g->saved->machine, g))
 		memory_drop(m, g, "the new definition takes something away");
 	guest_keep_sum(g, c->sum);
+	backup_jobs_follow(m, g);
 	guest_note(m, g, apply_signed(m, c, "defined").text);
 	return 0;
 }

@@ -239,6 +239,8 @@ int apply_guest_rename(struct model *m, const struct command *c, struct err *ret
 	map_put(m->guests, g->name, g);
 	lookup_add_guest(m, g);
 	memory_drop(m, g, "it has another name");
+	backup_note_rename(m, g, c->name);
+	backup_jobs_follow(m, g);
 	guest_note(m, g, apply_wanted(c, SAY("renamed from ", c->name)).text);
 	return 0;
 }

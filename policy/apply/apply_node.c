@@ -56,8 +56,11 @@ static void begin_level_9(struct model *m)
 	struct map_iter it = { 0 };
 	struct guest *g;
 
-	while ((g = map_next(m->guests, &it)))
+	while ((g = map_next(m->guests, &it))) {
 		downtime_follow(m, g);
+		if (g->backups && g->backups->due_us)
+			g->backups->inherited = true;
+	}
 }
 
 int apply_level(struct model *m, const struct command *c, struct err *ret_err)

@@ -43,6 +43,24 @@ done_fn machine_changed, machine_not_changed, machine_reset, machine_not_reset;
 /* apply_carry.c: just before the owner changes. */
 void carry_hand_over(struct model *m, const struct guest *g);
 
+/* apply_repository.c; check_writable accepts NULL. */
+struct repository *apply_find_repository(const struct model *m, const char *name, struct err *ret_err);
+int repository_check_writable(const struct repository *r, struct err *ret_err);
+/* apply_backup_job.c: @g is new, or has another name or other facts. A job that covers it now begins at its next time. */
+void backup_jobs_follow(const struct model *m, struct guest *g);
+/* apply_backup.c: a restored guest gets the schedule in @c, if that has one. */
+void backup_restore_schedule(const struct model *m, struct guest *g, const struct command *c);
+void backup_note_rename(const struct model *m, struct guest *g, const char *old_name);
+/* Whether backups_raise_overdue would raise an alert at that time. */
+bool backups_newly_overdue(const struct model *m, int64_t now_us);
+void backups_raise_overdue(struct model *m);
+/* apply_restore.c: the report @c is about a task with stored_as. */
+void restore_renamed(struct model *m, struct volume *v, const struct command *c);
+/* The volume whose data still has this name in the pool, after a restore; or NULL. */
+const struct volume *restore_data_under(const struct model *m, const char *pool, const char *name);
+/* apply_template.c: does nothing if there is no such version. */
+void template_note_origin(const struct model *m, struct guest *g, const char *name, uint64_t number);
+
 /* apply_update.c */
 void update_forget(struct model *m);
 
@@ -79,6 +97,12 @@ void change_volume_later(struct model *m, struct volume *v, const struct command
 int snapshot_change_guest(struct model *m, const struct command *c, struct err *ret_err);
 /* Whether that life of a node may be told to do something. */
 bool volume_life_takes(const struct model *m, uint32_t node, const struct id *incarnation);
+/* Moves the record of an idle volume to another name, and returns it. @v is not valid any more. */
+struct volume *volume_rename_record(struct model *m, struct volume *v, const char *name);
+/* Drops the record; @how ends the event. */
+void volume_remove(struct model *m, const struct volume *v, const char *how);
+/* It fails, and deleting it touches nothing in the pool. */
+void volume_lose(struct model *m, struct volume *v, const char *why);
 /* Nothing is being done to it, and nothing waits to be. */
 void volume_rest(struct model *m, struct volume *v);
 /* -EBUSY, and a sentence, unless it is ready and nothing is being done to it. */

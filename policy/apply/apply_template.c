@@ -72,7 +72,8 @@ static int check_add(const struct model *m, const struct command *c, struct err 
 	if (t && t->versions.n == MODEL_VERSIONS_MAX)
 		return err_set(ret_err, -ENOSPC, "template %s has %d versions already: delete one",
 			       t->name, MODEL_VERSIONS_MAX);
-	if (c->size != (t ? t->last : 0) + UINT64_C(1))
+	if (m->level >= 9 ? c->size <= (t ? t->last : 0) || c->size > UINT32_MAX
+			  : c->size != (t ? t->last : 0) + UINT64_C(1))
 		return err_set(ret_err, -EBUSY, "template %s has changed meanwhile: try again",
 			       c->name);
 	for (size_t i = 0; rc == 0 && i < c->guest->volumes.n; i++)
@@ -105,7 +106,7 @@ int apply_template_add(struct model *m, const struct command *c, struct err *ret
 		STRCPY(t->name, c->name);
 	}
 	version = vec_add(&t->versions);
-	version->number = t->current = ++t->last;
+	version->number = t->current = t->last = (uint32_t)c->size;
 	version->index = m->index;
 	version->time_us = m->time_us;
 	STRCPY(version->by, c->reason);
@@ -199,11 +200,20 @@ int apply_template_delete(struct model *m, const struct command *c, struct err *
 	return 0;
 }
 
+void template_note_origin(const struct model *m, struct guest *g, const char *name, uint64_t number)
+{
+	const struct template_version *version = find_version(named(m, name), number, NULL);
+
+	if (!version)
+		return;
+	g->origin = (struct template_origin){ .version = version->number, .index = version->index };
+	STRCPY(g->origin.name, name);
+}
+
 int apply_template_instance(struct model *m, const struct command *c, struct err *ret_err)
 {
 	const struct template_version *version =
 		find_version(find(m, c->from, ret_err), c->size, ret_err);
-	struct guest *g;
 	int rc;
 
 	if (!version)
@@ -211,10 +221,7 @@ int apply_template_instance(struct model *m, const struct command *c, struct err
 	if (c->guest && model_guest(m, c->guest->name))
 		return err_set(ret_err, -EEXIST, "there is a guest %s already", c->guest->name);
 	rc = apply_guest_define(m, c, ret_err);
-	if (rc < 0)
-		return rc;
-	g = model_guest(m, c->guest->name);
-	g->origin = (struct template_origin){ .version = version->number, .index = version->index };
-	STRCPY(g->origin.name, c->from);
-	return 0;
+	if (rc == 0)
+		template_note_origin(m, model_guest(m, c->guest->name), c->from, c->size);
+	return rc;
 }

@@ -168,8 +168,11 @@ int apply_pool_delete(struct model *m, const struct command *c, struct err *ret_
 			       "pool %s: there is none of this name: see 'domus pool list'",
 			       c->name);
 	if (g)
-		return err_set(ret_err, -EBUSY, "pool %s: guest %s uses it: undefine that first",
-			       c->name, g->name);
+		return err_set(ret_err, -EBUSY, "pool %s: guest %s uses it: %s", c->name, g->name,
+			       m->level >= 9 ? "detach its volumes there first" : "undefine that first");
+	if (v && m->level >= 9)
+		return err_set(ret_err, -EBUSY, "pool %s: volume %s/%s is in it; `domus volume forget` takes it out and keeps its data",
+			       c->name, v->pool, v->name);
 	if (v)
 		return err_set(ret_err, -EBUSY, "pool %s: volume %s/%s is in it: delete that first",
 			       c->name, v->pool, v->name);
@@ -237,7 +240,7 @@ static int check_new(const struct model *m, const struct command *c, struct err 
 
 	if (v && v->state == VOLUME_FAILED && m->level >= 5)	/* the replicas compare refusals too */
 		return err_set(ret_err, -EEXIST, "volume %s/%s failed before: delete it first, then try again", c->pool, c->name);
-	if (v)
+	if (v || restore_data_under(m, c->pool, c->name))
 		return err_set(ret_err, -EEXIST, "volume %s/%s exists already", c->pool, c->name);
 	if (!model_pool(m, c->pool))
 		return err_set(ret_err, -ENOENT, "volume %s/%s: there is no pool %s%s", c->pool,
@@ -264,6 +267,8 @@ static struct volume *volume_of(struct model *m, const struct command *c, uint64
 	v->medium = c->medium;
 	v->shared = c->shared || c->medium ? m->index : 0;
 	v->size = size;
+	v->created = m->level >= 9 ? m->index : 0;
+	v->created_empty = m->level >= 9 && c->kind == CMD_VOLUME_CREATE;
 	if (m->level >= 9 && c->node)
 		volume_found_at(m, v, c->node);
 	return v;
@@ -348,8 +353,8 @@ static int check_source(const struct model *m, const struct volume *from, const 
 		return err_set(ret_err, -EBUSY, "volume %s/%s: guest %s runs with it: stop that first", from->pool, from->name,
 			       user->name);
 	if (c->ok && user && !(c->freezes && !from->shared && guest_is_dormant(user)))
-		return err_set(ret_err, -EBUSY, "volume %s/%s belongs to guest %s, which would change it: undefine that, or make a full copy",
-			       from->pool, from->name, user->name);
+		return err_set(ret_err, -EBUSY, "volume %s/%s belongs to guest %s, which would change it: %s", from->pool, from->name, user->name,
+			       m->level >= 9 ? "make a full copy, or a template" : "undefine that, or make a full copy");
 	return 0;
 }
 
@@ -425,6 +430,7 @@ int apply_image_import(struct model *m, const struct command *c, struct err *ret
 	task->node = c->node;
 	task->incarnation = c->incarnation;
 	STRCPY(task->file, c->text);
+	task->chain = c->chain;
 	STRCPY(task->sha256, c->detail);
 	return volume_new(m, c, c->size, task, ret_err);
 }
@@ -439,14 +445,24 @@ static int check_free(const struct model *m, const struct volume *v, struct err 
 		return err_set(ret_err, -EBUSY, "volume %s/%s holds saved memory: see SAVED MEMORY in domus-backup(7)", v->pool, v->name);
 	if (v->templates)
 		return err_set(ret_err, -EBUSY, "volume %s/%s belongs to a template: delete that first", v->pool, v->name);
+	if (user && m->level >= 9)
+		return err_set(ret_err, -EBUSY, "volume %s/%s is in use by guest %s; detach it first with `domus guest %s`", v->pool, v->name, user->name,
+			       v->medium ? SAY("media ", user->name, " eject") : SAY("disk remove ", user->name, " ", v->name));
 	if (user)
 		return err_set(ret_err, -EBUSY, "volume %s/%s belongs to guest %s: undefine that first", v->pool, v->name, user->name);
 	if (copy)
-		return err_set(ret_err, -EBUSY, "volume %s/%s: %s is a thin copy of it: delete that first", v->pool, v->name, copy->name);
+		return err_set(ret_err, -EBUSY, "volume %s/%s: %s is a thin copy of it%s", v->pool, v->name, copy->name,
+			       m->level >= 9 ? ", and needs it for as long as it exists" : ": delete that first");
 	return 0;
 }
 
-static void volume_remove(struct model *m, const struct volume *v, const char *how)
+void volume_lose(struct model *m, struct volume *v, const char *why)
+{
+	v->foreign = true;
+	volume_set_state(m, v, VOLUME_FAILED, why);
+}
+
+void volume_remove(struct model *m, const struct volume *v, const char *how)
 {
 	char key[VOLUME_KEY_SIZE];
 

@@ -15,7 +15,7 @@ static const struct {
 	[DOWNTIME_NONE] = { .name = "none" },
 	[DOWNTIME_DOWN] = { "down", ALERT_GUEST_DOWN, 60, "has been down for ", "runs again on " },
 	[DOWNTIME_UNREADY] = { "unready", ALERT_GUEST_NOT_READY, 300, "has not been ready for ",
-			     "is ready on " },
+			       "is ready on " },
 };
 
 const char *downtime_kind_text(int kind)

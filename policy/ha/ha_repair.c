@@ -138,7 +138,7 @@ void ha_volumes_repeat(struct ha_round *r)
 	struct command *c;
 
 	while ((v = map_next(r->m->lookup->busy, &it))) {
-		bool goes_on = volume_can_go_on(r->m, v);
+		bool goes_on = volume_can_go_on(r->m, v) && ha_wait_until(r, v->task->retry_us);
 
 		if (!goes_on && (v->operation || !again[v->state] || !volume_worker(r->m, v)))
 			continue;

@@ -259,6 +259,7 @@ static void create(void *job)
 	const struct image_conf conf = { .path = j->work.from.file,
 					 .secrets = site->secrets,
 					 .sha256 = j->work.from.sha256,
+					 .chain = j->work.from.chain,
 					 .scratch = j->scratch,
 					 .progress = moves_on,
 					 .elsewhere = true };

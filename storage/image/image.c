@@ -19,7 +19,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum image_step { STEP_FETCH, STEP_HEAD, STEP_SUM, STEP_UNPACK, STEP_LIST, STEP_INFO, STEP_COPY, IMAGE_STEP_MAX };
+enum image_step { STEP_FETCH, STEP_HEAD, STEP_SUM, STEP_UNPACK, STEP_LIST, STEP_INFO, STEP_CHAIN, STEP_COPY, IMAGE_STEP_MAX };
 
 /*
  * box IN OUT COMMAND: in there IN is /in/image and OUT, unless it is "", /out/image. Root's rights over files are kept, since the
@@ -72,6 +72,10 @@ static const struct {
 				   "case $? in 0|3|63) box \"$1\" '' /usr/bin/qemu-img measure --output=json -O qcow2 \"$3\" ;; esac\n"
 				   "printf '\\0'\n"
 				   "stat -f -c '%S %a' -- \"${2%/*}\"\n", 600 * US_PER_S },
+	[STEP_CHAIN] = { "read", BOX "for format in raw qcow2; do\n"
+				 "	box \"$1\" '' /usr/bin/qemu-img measure --output=json -O $format \"$3\" && printf '\\0' || exit 1\n"
+				 "done\n"
+				 "stat -f -c '%S %a' -- \"${2%/*}\"\n", 0 },
 	[STEP_COPY] = { "copy", BOX SCRIPT_WRITE_OUT "umask 077\n"
 				"copy() { box \"$1\" \"$2\" /usr/bin/qemu-img convert -p $5 -O \"$4\" \"$3\" /out/image; }\n"
 				"if [ -n \"$5\" ]; then copy \"$1\" \"$2\" \"$3\" \"$4\" \"$5 -t none -W -m 8\"\n"
@@ -84,6 +88,7 @@ struct image {
 	char path[STORAGE_PATH_MAX];    /* the image: @source, or @scratch once it is unpacked there */
 	char scratch[STORAGE_PATH_MAX];
 	char fetched[STORAGE_PATH_MAX]; /* "": @source is a file */
+	char inside[STORAGE_PATH_MAX];  /* of a chain, whose @path is a directory: "/ID/DISK.qcow2"; else "" */
 	char sha256[65];
 	enum image_kind kind;
 	uint64_t offset, length;        /* of the image in an archive; @length 0: it is the whole file */
@@ -113,9 +118,11 @@ static void layer(struct jsonw *w, const char *driver)
  */
 static char *name_of(const struct image *i)
 {
+	_cleanup_(buf_free) struct buf file = { 0 };
 	struct buf name = { 0 };
 	struct jsonw w;
 
+	buf_printf(&file, "/in/image%s", i->inside);
 	buf_str(&name, "json:");
 	w = jsonw_begin(&name);
 	if (i->size) {
@@ -129,7 +136,7 @@ static char *name_of(const struct image *i)
 		jsonw_kv_u64(&w, "size", i->length);
 	}
 	layer(&w, "file");
-	jsonw_kv_str(&w, "filename", "/in/image");
+	jsonw_kv_str(&w, "filename", file.data);
 	while (w.depth)
 		jsonw_object_end(&w);
 	return buf_take(&name);
@@ -159,7 +166,7 @@ static int run(struct image *i, enum image_step step, const char *target, const 
 	const char *known = !device ? "" : strcmp(format, "qcow2") ? "-n" : "-n --target-is-zero";
 	const char *argv[] = { "/bin/sh", "-c", steps[step].script, "domus-image", i->path, target, name, format, known, NULL };
 	int filter = sandbox_filter(step == STEP_FETCH), r;
-	struct child_spec spec = { .argv = argv, .fds = &filter, .n_fds = 1, .deadline_us = steps[step].deadline_us, .said = said, .writes = true };
+	struct child_spec spec = { .argv = argv, .fds = &filter, .n_fds = 1, .deadline_us = i->inside[0] ? 0 : steps[step].deadline_us, .said = said, .writes = true };
 
 	if (filter < 0)
 		return err_set(ret_err, -errno, "cannot %s an image: no sandbox can be made", steps[step].what);
@@ -253,6 +260,12 @@ static void listed(struct image *i, const struct child_end *end)
 		go_on(i, STEP_INFO, "");
 }
 
+/* A raw copy of a chain needs just its size. */
+static int size_in(const struct image *i, const char *text, uint64_t *ret, struct err *ret_err)
+{
+	return (i->inside[0] ? image_need_in : image_info_in)(text, strlen(text), ret, ret_err);
+}
+
 /* Three texts, with a zero byte between them: about the disk; about its need, unless it is damaged; and the room that there is. */
 static void looked(struct image *i, const struct child_end *end)
 {
@@ -261,7 +274,7 @@ static void looked(struct image *i, const struct child_end *end)
 	struct err err = { 0 };
 
 	room = need < last ? need + strlen(need) + 1 : last;
-	if (image_info_in(end->out, strlen(end->out), &size, &err) < 0)
+	if (size_in(i, end->out, &size, &err) < 0)
 		fail(i, err.code, err.text);
 	else if (room >= last || image_need_in(need, strlen(need), &bytes, &err) < 0 ||
 		 sscanf(room, "%" SCNu64 " %" SCNu64, &block, &blocks) != 2)
@@ -282,7 +295,7 @@ static void copied(struct image *i, const struct child_end *end)
 
 static void (*const after[IMAGE_STEP_MAX])(struct image *i, const struct child_end *end) = {
 	[STEP_FETCH] = fetched,	 [STEP_HEAD] = head_read, [STEP_SUM] = sum_read, [STEP_UNPACK] = unpacked,
-	[STEP_LIST] = listed,	 [STEP_INFO] = looked,	[STEP_COPY] = copied,
+	[STEP_LIST] = listed,	 [STEP_INFO] = looked,	[STEP_CHAIN] = looked,	[STEP_COPY] = copied,
 };
 
 static void ended(void *arg, const struct child_end *end)
@@ -309,6 +322,18 @@ static void ended(void *arg, const struct child_end *end)
 	fail(i, strstr(end->err, "No space left") || strstr(end->err, "File too large") ? -ENOSPC : -EINVAL, why);
 }
 
+static int open_chain(struct image *i, struct err *ret_err)
+{
+	char *id = memrchr(i->path, '/', (size_t)((strrchr(i->path, '/') ?: i->path) - i->path));
+
+	if (i->path[0] != '/' || !id || id == i->path)
+		return err_set(ret_err, -EINVAL, "image %s: it is no file of a backup", i->source);
+	STRCPY(i->inside, id);
+	*id = '\0';
+	i->kind = IMAGE_QCOW2;
+	return run(i, STEP_CHAIN, i->scratch, "", false, ret_err);
+}
+
 int image_open(const struct children *children, const struct image_conf *conf, image_opened_fn *done, void *arg, struct image **ret,
 	       struct err *ret_err)
 {
@@ -330,7 +355,7 @@ int image_open(const struct children *children, const struct image_conf *conf, i
 	else
 		r = i->fetched[0] ? secrets_web(conf->secrets, netrc, sizeof(netrc), ret_err) : 0;
 	if (r == 0)
-		r = run(i, i->fetched[0] ? STEP_FETCH : STEP_HEAD, i->fetched, netrc, false, ret_err);
+		r = conf->chain ? open_chain(i, ret_err) : run(i, i->fetched[0] ? STEP_FETCH : STEP_HEAD, i->fetched, netrc, false, ret_err);
 	if (r < 0)
 		image_free(i);
 	else

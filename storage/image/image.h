@@ -17,6 +17,8 @@ struct image_conf {
 	/* a path where it may be unpacked; the caller removes it, and what is called so with more behind */
 	const char *scratch;
 	storage_progress_fn *progress; /* of fetching it; may be NULL */
+	/* @path is GUEST/ID/DISK.qcow2 of a backup. The tools see all of GUEST, where its backing files are, and have no time limit */
+	bool chain;
 	bool elsewhere;	     /* the copy goes to another place than @scratch, where the caller sees to the room */
 };
 

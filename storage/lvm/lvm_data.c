@@ -107,6 +107,7 @@ static int open_image_begin(struct lvm_job *j, struct err *ret_err)
 	const struct image_conf conf = { .path = j->work.from.file,
 					 .secrets = j->lvm->site->secrets,
 					 .sha256 = j->work.from.sha256,
+					 .chain = j->work.from.chain,
 					 .scratch = j->scratch,
 					 .progress = image_moves,
 					 .elsewhere = true };

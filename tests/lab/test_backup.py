@@ -60,8 +60,8 @@ def test_a_life_of_backups(cluster: Cluster) -> None:
     guest.do("destroy")
     assert guest.again() == [False, False]
     guest.backup("restore", first["id"], "--only", "disk0")
-    assert [volume["name"] for volume in guest.do("show")["volumes"]] == ["kept-disk0", "kept-disk1"]
-    assert same(cluster.disk("kept-disk0").read_bytes(), oldest)
+    assert [volume["name"] for volume in guest.do("show")["volumes"]] == ["kept", "kept-disk1"]
+    assert same(cluster.disk("kept").read_bytes(), oldest) and not same(cluster.disk("kept-replaced").read_bytes(), oldest)
     with (guest.place / "kept" / first["id"] / "disk0.qcow2").open("r+b") as file:
         file.seek(1 << 20)
         file.write(b"damage")
@@ -70,13 +70,13 @@ def test_a_life_of_backups(cluster: Cluster) -> None:
     guest.backup("delete", first["id"])
     assert len(cluster.ask("backup", "list")) == 4
 
-    for _ in range(2):
-        order = guest.backup("schedule", "daily=1", "at=02:30")["index"]
-        wait_for(lambda: guest.do("show")["backups"]["fulfilled"] > order, 30, "the schedule makes no backup", 0.1)
+    order = guest.backup("schedule", "daily=1", "at=02:30")["index"]
+    wait_for(lambda: guest.do("show")["backups"]["fulfilled"] > order, 30, "the schedule makes no backup", 0.1)
     assert [backup["scheduled"] for backup in guest.backup("list")] == [True, False, False, False, False]
     assert guest.outcome()["due_us"] // 60_000_000 % 1440 == 150
-    order = guest.backup("schedule", "weekly=2")["index"]
-    wait_for(lambda: guest.outcome()["fulfilled"] > order, 30, "the schedule makes no backup", 0.1)
+    due_us = guest.outcome()["due_us"]
+    guest.backup("schedule", "weekly=2")
+    assert guest.outcome()["due_us"] == due_us
     assert cluster.ask("backup", "schedule", "kept").items() >= {"daily": 1, "weekly": 2, "minute": 150}.items()
     cluster.ask("backup", "create", "kept", "--to", str(cluster.lab.folder))
     assert "choose with --in" in str(refusal(lambda: cluster.ask("backup", "restore", "kept")))

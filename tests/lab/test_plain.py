@@ -36,6 +36,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "guest show": ("web1", set()),
     "guest export": ("web1 --format libvirt", set()),
     "backup list": ("", set()),
+    "repository list": ("", set()),
     "template list": ("", set()),
     "template script": ("", set()),
     "diff": ("/srv/site", {1}),
@@ -87,6 +88,8 @@ CHANGES = {
     # test_machine.py tries these.
     *(f"guest {verb}" for verb in "fact disk nic media edit rename clone delete reboot reset".split()),
     *(f"backup {verb}" for verb in "create cancel schedule show verify restore delete".split()),    # see test_backup.py
+    *(f"repository {verb}" for verb in "create show check passphrase adopt delete".split()), "backup job", "backup prune",    # see test_repository.py
+    "cluster restore", "backup files", "backup extract", "template define",    # see test_recovery.py
     "guard on", "guard off",    # see guardkit.py
     "pool accept",    # see test_storage.py
     "guard test",    # see test_timing.py

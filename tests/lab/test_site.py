@@ -99,12 +99,14 @@ def test_a_site_comes_and_changes(cluster):
     shop.define("db1", 2, memory_mib=160, restart_max=5, disks=[{"volume": "db1"}, {"volume": "more"}])
     shop.write("site", "volume more 1M\n")
     (shop.here / "web1.json").unlink()
+    assert "which was created empty" in shop.changes("apply", REFUSED)["obstacle", "guest", "db1"][0]
+    shop.write("site", "volume more --image disk.img\n")
     assert shop.run("apply").returncode == 0
     assert [disk["volume"] for disk in cluster.guest("db1")["spec"]["disks"]] == ["db1", "data"]
 
     # A new system disk behind the data disk would leave the guest without its root.
     shop.define("db1", 2, memory_mib=160, restart_max=5, disks=[{"volume": "system"}, {"volume": "more"}])
-    shop.write("site", "volume system 1M\n")
+    shop.write("site", "volume system --image disk.img\n")
     assert shop.run("apply").returncode == 0
     cluster.ask("guest", "reboot", "db1", "--now")
     assert cluster.guest("db1")["spec"]["disks"] == [{**disk, "volume": new} for disk, new in zip(db1["spec"]["disks"], ("system", "more"))]

@@ -136,7 +136,7 @@ static void test_requests(void **state)
 		  { { "guest.start", 0, "{\"index\":5}", 0 } } },
 		{ "guest pause web1 --no-wait", { { "guest.pause", 0, "{\"index\":5}", 0 } } },
 		{ "guest resume web1 --no-wait", { { "guest.resume", 0, "{\"index\":5}", 0 } } },
-		{ "guest undefine web1", { { "guest.undefine", 0, "{\"index\":5}", 0 } } },
+		{ "guest undefine web1", { { "guest.show", 0, "{}", 0 }, { "guest.undefine", 0, "{\"index\":5}", 0 } } },
 		{ "status --current", { { "status", 0, "{}", 0 } } },
 		{ "guest list --current --json", { { "guest.list", 0, "[]", 0 } } },
 		{ "guest show web1 --current", { { "guest.show", 0, "{}", 0 } } },
@@ -239,7 +239,7 @@ static void test_refusals(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(refusals); i++) {
 		const struct canned_answer answers[] = {
-			{ "guest.undefine", 0, refusals[i].text, 0 }, { 0 }
+			{ "guest.show", 0, "{}", 0 }, { "guest.undefine", 0, refusals[i].text, 0 }, { 0 }
 		};
 
 		run.answers = answers;

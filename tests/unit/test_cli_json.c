@@ -51,6 +51,7 @@ static const char *const arguments[][2] = {
 	{ "resource stop", "x x 1" },
 	{ "resource migrate", "x x 0 0" },
 	{ "backup schedule", "x daily=1" },
+	{ "backup job", "set x guests=x daily=1 --to x" },
 };
 
 struct agent {
@@ -173,6 +174,11 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 	if (noun->verbs == cli_template_verbs && verb->min) /* needs disks: see test_template.py */
 		return;
 	if (!strcmp(verb->args, "FOLDER")) /* needs a cluster: see test_site.py */
+		return;
+	if (noun->verbs == cli_repository_verbs && verb->min) /* see test_repository.py */
+		return;
+	if (!strcmp(buf_cstr(&line),
+		    "cluster restore")) /* needs a repository: see test_recovery.py */
 		return;
 	if (verb->options & OPT(IN) && verb->min) /* needs a backup: see test_backup.py */
 		return;

@@ -224,6 +224,16 @@ static void assert_model(struct arena *a, const char *expected)
 	assert_string_equal(cpu, expected);
 }
 
+static bool has_alert(const struct arena *a, enum alert_kind kind)
+{
+	const struct alert *alert;
+
+	vec_each(alert, &a->m->recipients.v->box.queue)
+		if (alert->kind == kind)
+			return true;
+	return false;
+}
+
 #define FLAGS "flag:spec-ctrl flag:ibpb"
 
 static void test_recovery_drops_a_flag(void **state)
@@ -238,8 +248,8 @@ static void test_recovery_drops_a_flag(void **state)
 	assert_int_equal(arena_done(a, "web", OP_START, NULL), 0);
 	arena_is(a, "web", GUEST_RUNNING, 2);
 	assert_model(a, "EPYC-v3,+ibpb");
-	assert_int_equal(a->m->recipients.v->box.queue.v[a->m->recipients.v->box.queue.n - 1].kind,
-			 ALERT_CPU_FLAGS);
+	assert_true(has_alert(a, ALERT_CPU_FLAGS));
+	assert_true(has_alert(a, ALERT_GUESTS_BACK));
 
 	/* The same machine after a migration and from saved memory; a boot gets the flag back. */
 	report(a, 3, AMD FLAGS);

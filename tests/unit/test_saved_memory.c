@@ -155,7 +155,7 @@ static void test_a_schedule_of_backups(void **state)
 		arena_wait(a, hour);
 	}
 	assert_false(backup_is_overdue(WEB(a), a->now));
-	assert_true(backup_is_due(WEB(a), a->now + BACKUP_DAY_US));
+	assert_true(backup_is_due(a->m, WEB(a), a->now + BACKUP_DAY_US));
 	arena_free(a);
 }
 

@@ -111,8 +111,14 @@ static void fill_guest(struct model *m)
 	EMPTY(g->dropped);
 	vec_push(&g->dropped, (struct offered){ "flag:pcid" });
 	STRCPY(g->hypervisor, "7.2");
-	g->backups = mem_dup(&(struct backups){ "/b", 1, 1, 1, 1, 1, 1, 1, "/c", true, true, 1, "/d", "id", "no" }, sizeof(*g->backups));
+	g->backups = mem_dup(&(struct backups){ "/b", 1, 1, 1, 1, 1, 1, 1, "/c", true, true, 1, "/d", "id", "no", 1, 1, "job", true, true, { 0 }, { 0 } },
+			     sizeof(*g->backups));
+	vec_push(&g->backups->turns, (struct backup_turn){ "job", 1, 1 });
+	vec_push(&g->backups->former, (struct former_name){ "old" });
+	g->downtime.kind = DOWNTIME_DOWN;
 	fill_memories(g);
+	EMPTY(g->snapshots);
+	vec_push(&g->snapshots, (struct guest_snapshot){ "s1", 4, filled_definition(g) });
 	g->next = filled_definition(g);
 	g->change.now = filled_definition(g);
 	g->change.then = filled_definition(g);
@@ -173,7 +179,7 @@ static void fill_storage(struct model *m)
 	STRCPY(v->format, "qcow2");
 	STRCPY(v->base, "image");
 	EMPTY(v->snapshots);
-	vec_push(&v->snapshots, (struct snapshot){ "s1", 512, 3 });
+	vec_push(&v->snapshots, (struct snapshot){ "s1", 512, 3, 4 });
 	v->task = FILLED(struct volume_task);
 	v->task->kind = OP_SNAPSHOT_REVERT;
 	v->task->wipe = WIPE_ZEROS;
@@ -184,6 +190,7 @@ static void fill_storage(struct model *m)
 	STRCPY(v->task->format, "vdi");
 	STRCPY(v->task->sha256, "ff");
 	STRCPY(v->task->from_pool, "p");
+	STRCPY(v->task->stored_as, "restoring");
 	map_put(m->pools, p->name, p);
 	map_put(m->volumes, "p/disk", v);
 }
@@ -197,6 +204,17 @@ static void fill_operation(struct model *m)
 	STRCPY(op->pool, "p");
 	STRCPY(op->volume, "disk");
 	map_put_u64(m->operations, op->id, op);
+}
+
+static void fill_backups(struct model *m)
+{
+	struct repository r = { "nas", "/b", { { 1 } }, 1, true, 1, "key", "salt", { 0 }, { "digest", 1, "no" } };
+
+	vec_push(&r.sights, (struct repository_sight){ 1, PRESENCE_OTHER });
+	vec_push(&m->repositories, r);
+	vec_push(&m->repository_tasks,
+		 (struct repository_task){ 1, REPOSITORY_PRUNE, "nas", "web1", "id", "disk0", "job", 1, { { 1 } }, "root", true, true, "done" });
+	vec_push(&m->backup_jobs, (struct backup_job){ "job", "nas", "*", "db", "02:30", 60, "UTC", "UTC0", 1, 1, 1, 1, 1, 1, 1, true, 1, "no" });
 }
 
 static struct model *filled(void)
@@ -224,6 +242,7 @@ static struct model *filled(void)
 	fill_node(m);
 	fill_storage(m);
 	fill_operation(m);
+	fill_backups(m);
 	return m;
 }
 

@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * domus cluster restore. It cuts a stored configuration down to what this cluster can take, turns
+ * that into a site, and applies it. Each call returns 0, or the exit code after it has told why. */
+#ifndef DOMUS_CLI_RECOVERY_H
+#define DOMUS_CLI_RECOVERY_H
+
+#include "backup.h"
+#include "definition.h"
+#include "site.h"
+
+#include <limits.h>
+
+struct recovery {
+	struct cli *cli;
+	bool old_is_off;
+	char directory[PATH_MAX]; /* of the repository */
+	char file[PATH_MAX];      /* of the stored configuration */
+	json_t *stored;           /* owned; that file */
+	json_t *configuration;    /* of @stored; the plan edits it */
+	json_t *secrets;          /* owned; NULL: it has none, or they cannot be read */
+	json_t *present;          /* owned; this cluster's configuration */
+	json_t *volumes;          /* owned; this cluster's, as volume.list gives them */
+	char node[64];            /* that runs the command */
+	struct backup_view view;  /* all backups that this node can read */
+	json_t *restores;         /* owned; see struct site */
+	site_changes notes;       /* what is left out, and what else the operator has to know */
+};
+
+/* recovery_read.c: chooses the file, and checks it with the passphrase. Fills all up to r->secrets. */
+int recovery_read(struct recovery *r, const char *own_cluster);
+/* The id in the mark of the directory @path, as a new string; NULL: it has none. Blocks. */
+json_t *recovery_mark(const char *path);
+
+/* recovery_plan.c: edits r->configuration, and changes nothing else. */
+int recovery_plan(struct recovery *r);
+/* recovery_volumes.c: finds each volume's data. Those without any are taken out of the configuration. */
+int recovery_plan_volumes(struct recovery *r);
+void recovery_note(struct recovery *r, enum site_action action, const char *kind, const char *name,
+		   const char *fmt, ...) __attribute__((format(printf, 5, 6)));
+/* The newest backup of that guest of the configuration, or NULL. */
+const json_t *recovery_backup(const struct recovery *r, const json_t *guest);
+
+cli_fn cluster_restore;
+
+#endif

@@ -1,0 +1,338 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Cuts a stored configuration down to what this cluster can take now. What exists here stays as it is. */
+#include "recovery.h"
+#include "volume.h"
+
+#include "policy/repository.h"
+#include "policy/text.h"
+#include "shelf/catalog.h"
+
+#include <stdarg.h>
+#include <unistd.h>
+
+/* False: the item is taken out of the configuration. */
+typedef bool plan_fn(struct recovery *r, json_t *item);
+
+void recovery_note(struct recovery *r, enum site_action action, const char *kind, const char *name,
+		   const char *fmt, ...)
+{
+	struct site_change *c = vec_add(&r->notes);
+	char text[2048];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	*c = (struct site_change){ .action = action, .kind = kind };
+	STRCPY(c->name, name);
+	buf_printf(&c->details, "%s\n", text);
+}
+
+static json_t *stored(const struct recovery *r, const char *key, const char *name)
+{
+	return cli_member(json_object_get(r->configuration, key), "name", name);
+}
+
+static json_t *present(const struct recovery *r, const char *key, const json_t *item)
+{
+	return cli_member(json_object_get(r->present, key), "name", cli_str(item, "name"));
+}
+
+static void filter(struct recovery *r, json_t *owner, const char *key, plan_fn *plan)
+{
+	json_t *kept = json_array(), *item;
+	size_t i;
+
+	json_array_foreach(json_object_get(owner, key), i, item)
+		if (plan(r, item))
+			json_array_append(kept, item);
+	json_object_set_new(owner, key, kept);
+}
+
+static void read_backups(struct recovery *r, const char *place)
+{
+	struct err err;
+
+	if (!cli_member(r->view.list, "place", place) && access(place, F_OK) == 0 &&
+	    !backup_add_place(r->cli, NULL, place, &r->view, &err))
+		recovery_note(r, SITE_DIFFERS, "backups", place, "%s", err.text);
+}
+
+static void move_schedules(struct recovery *r, const char *from)
+{
+	const json_t *guest;
+	size_t i;
+
+	json_array_foreach(json_object_get(r->configuration, "guests"), i, guest) {
+		json_t *schedule = json_object_get(guest, "schedule");
+
+		if (repository_same_path(cli_str(schedule, "place"), from))
+			json_object_set_new(schedule, "place", json_string(r->directory));
+	}
+}
+
+/* The directory of the command may be mounted elsewhere than it was. */
+static bool plan_repository(struct recovery *r, json_t *repository)
+{
+	json_auto_t *given = recovery_mark(r->directory),
+		    *there = recovery_mark(cli_str(repository, "path"));
+	const json_t *id = json_object_get(repository, "id"),
+		     *here = present(r, "repositories", repository);
+
+	if (!json_equal(id, given) && !json_equal(id, there)) {
+		recovery_note(r, SITE_DIFFERS, "repository", cli_str(repository, "name"),
+			      "it is not in %s, and is left out with its backups and jobs",
+			      cli_str(repository, "path"));
+		return false;
+	}
+	if (json_equal(id, given)) {
+		move_schedules(r, cli_str(repository, "path"));
+		json_object_set_new(repository, "path", json_string(r->directory));
+	}
+	if (here)
+		json_object_set(repository, "path", json_object_get(here, "path"));
+	if (!r->old_is_off)
+		json_object_set(repository, "read_only",
+				json_boolean(!here || cli_bool(here, "read_only")));
+	read_backups(r, cli_str(repository, "path"));
+	return true;
+}
+
+static void gather_backups(struct recovery *r)
+{
+	const json_t *guest;
+	size_t i;
+
+	backup_view_begin(r->cli, &r->view);
+	r->view.direct = true;
+	filter(r, r->configuration, "repositories", plan_repository);
+	read_backups(r, r->directory);
+	json_array_foreach(json_object_get(r->configuration, "guests"), i, guest)
+		read_backups(r, cli_str(json_object_get(guest, "schedule"), "place"));
+	catalog_sort(r->view.list);
+}
+
+static bool plan_job(struct recovery *r, json_t *job)
+{
+	if (!r->old_is_off)
+		json_object_set(job, "disabled", json_true());
+	return stored(r, "repositories", cli_str(job, "repository")) &&
+	       (r->old_is_off || !present(r, "jobs", job));
+}
+
+static bool is_available(const struct recovery *r, const json_t *used)
+{
+	struct volume_name v = volume_name_of(used);
+
+	return volume_find(json_object_get(r->configuration, "volumes"), &v);
+}
+
+static bool has_volume(struct recovery *r, json_t *drive)
+{
+	json_auto_t *spec = json_pack("{s:[O]}", "disks", drive), *used = definition_volumes(spec);
+
+	return !json_array_size(used) || is_available(r, json_array_get(used, 0));
+}
+
+/* Takes the volumes without data out of a definition. False: one of them was more than a CD. */
+static bool drop_missing(struct recovery *r, json_t *spec)
+{
+	static const char *const states[] = { "uefi_vars", "tpm_state" };
+	json_t *disks = json_object_get(spec, "disks"), *drive;
+	size_t i, before = json_array_size(disks);
+	bool whole;
+
+	json_array_foreach(json_object_get(spec, "cdroms"), i, drive)
+		if (!has_volume(r, drive)) {
+			json_object_del(drive, "pool");
+			json_object_del(drive, "volume");
+		}
+	if (disks)
+		filter(r, spec, "disks", has_volume);
+	whole = json_array_size(json_object_get(spec, "disks")) == before;
+	for (i = 0; i < ARRAY_SIZE(states); i++) {
+		drive = json_object_get(spec, states[i]);
+		whole = whole && (!drive || has_volume(r, drive));
+	}
+	return whole;
+}
+
+static bool plan_version(struct recovery *r, json_t *version)
+{
+	json_t *spec = json_object_get(version, "spec");
+
+	if (drop_missing(r, spec))
+		return true;
+	recovery_note(r, SITE_DIFFERS, "template", cli_str(spec, "name"),
+		      "this version lacks a disk, and is left out");
+	return false;
+}
+
+static bool plan_template(struct recovery *r, json_t *template)
+{
+	filter(r, template, "versions", plan_version);
+	return true;
+}
+
+static bool has_origin(const struct recovery *r, const json_t *origin)
+{
+	const json_t *version;
+	size_t i;
+
+	json_array_foreach(
+		json_object_get(stored(r, "templates", cli_str(origin, "name")), "versions"), i,
+		version)
+		if (cli_int(version, "version") == cli_int(origin, "version"))
+			return true;
+	return false;
+}
+
+/* A volume that an apply on the new cluster has created. */
+static bool has_empty_disk(struct recovery *r, const json_t *guest)
+{
+	const json_t *backup = recovery_backup(r, guest), *disk;
+	size_t i;
+
+	json_array_foreach(json_object_get(backup, "disks"), i, disk) {
+		struct volume_name v = { 0 };
+
+		STRCPY(v.pool, cli_str(disk, "pool"));
+		STRCPY(v.name, cli_str(disk, "volume"));
+		if (!cli_bool(volume_find(r->volumes, &v), "created_empty"))
+			continue;
+		recovery_note(
+			r, SITE_DIFFERS, "guest", cli_str(guest, "name"),
+			"its disk %s/%s was created empty in this cluster, and stays\n"
+			"for its old data, stop it and run `domus backup restore %s %s --in %s`",
+			v.pool, v.name, cli_str(guest, "name"), cli_str(backup, "id"),
+			cli_str(backup, "place"));
+		return true;
+	}
+	return false;
+}
+
+/* An earlier run has had to do without a volume that has data now. */
+static bool gains_volume(const struct recovery *r, const json_t *spec, const json_t *here)
+{
+	json_auto_t *wanted = definition_volumes(spec),
+		    *has = definition_volumes(json_object_get(here, "spec"));
+	const json_t *used;
+	size_t i;
+
+	json_array_foreach(wanted, i, used) {
+		struct volume_name v = volume_name_of(used);
+
+		if (!volume_find(has, &v) && is_available(r, used))
+			return true;
+	}
+	return false;
+}
+
+static void plan_schedule(struct recovery *r, json_t *guest, bool whole)
+{
+	const char *place = cli_str(json_object_get(guest, "schedule"), "place");
+
+	if (*place && r->old_is_off && access(place, F_OK) < 0)
+		recovery_note(r, SITE_DIFFERS, "backup", cli_str(guest, "name"),
+			      "this node has no directory %s, so the schedule is left out", place);
+	if (!r->old_is_off || !whole || access(place, F_OK) < 0)
+		json_object_del(guest, "schedule");
+}
+
+static bool plan_guest(struct recovery *r, json_t *guest)
+{
+	const json_t *here = present(r, "guests", guest);
+	json_t *spec = json_object_get(guest, "spec");
+	const char *name = cli_str(guest, "name");
+	bool whole;
+
+	if (here &&
+	    strcmp(cli_str(json_object_get(here, "spec"), "uuid"), cli_str(spec, "uuid")) != 0) {
+		recovery_note(r, SITE_DIFFERS, "guest", name,
+			      "another guest of this name stays; to restore the old one, remove or "
+			      "rename that and its volumes, and run this command again");
+		return false;
+	}
+	whole = drop_missing(r, spec);
+	if (!whole)
+		recovery_note(r, SITE_DIFFERS, "guest", name,
+			      "it lacks a volume, and is not started");
+	whole = !has_empty_disk(r, guest) && whole;
+	if (*cli_str(spec, "kernel"))
+		recovery_note(r, SITE_OTHER, "program", cli_str(spec, "kernel"),
+			      "the host's file that guest %s boots%s%s", name,
+			      *cli_str(spec, "initrd") ? ", with " : "", cli_str(spec, "initrd"));
+	plan_schedule(r, guest, whole);
+	if (!r->old_is_off || !whole || strcmp(cli_str(guest, "desired"), "running") != 0)
+		json_object_del(guest, "desired");
+	if (here || !has_origin(r, json_object_get(guest, "template")))
+		json_object_del(guest, "template");
+	if (here && !gains_volume(r, spec, here))
+		json_object_del(guest, "spec");
+	return true;
+}
+
+static bool plan_node(struct recovery *r, json_t *node)
+{
+	const json_t *devices = json_object_get(node, "devices"), *device;
+	const char *name = cli_str(node, "name");
+	size_t i;
+
+	json_array_foreach(devices, i, device)
+		recovery_note(r, SITE_OTHER, "program", cli_str(device, "agent"),
+			      "a fence agent of node %s", name);
+	if (!present(r, "nodes", node)) {
+		recovery_note(
+			r, SITE_OTHER, "node", name,
+			"this cluster has none of that name, so its facts and fence devices are "
+			"left out");
+		return false;
+	}
+	if (i && r->old_is_off && !r->secrets)
+		recovery_note(r, SITE_DIFFERS, "fence", name,
+			      "its parameters need a passphrase; set them with `domus fence set`");
+	if (r->old_is_off && r->secrets &&
+	    !json_array_size(json_object_get(present(r, "nodes", node), "devices")))
+		return true;
+	json_object_update_new(node, json_pack("{s:[], s:i, s:i, s:i}", "devices", "retries", 0,
+					       "delay_s", 0, "patience_s", 0));
+	return true;
+}
+
+static bool plan_alert(struct recovery *r, json_t *alert)
+{
+	const char *name = cli_str(alert, "name");
+	bool readable = r->secrets || !json_array_size(json_object_get(alert, "params"));
+
+	recovery_note(r, SITE_OTHER, "program", cli_str(alert, "program"),
+		      "it gets the alerts of %s", name);
+	if (!readable && !present(r, "alerts", alert))
+		recovery_note(r, SITE_DIFFERS, "alert", name,
+			      "its parameters need a passphrase; set them with `domus alert set`");
+	return readable && !present(r, "alerts", alert);
+}
+
+/* A new cluster that has a guard or a profile has chosen them for its own hosts. */
+static void plan_cluster(struct recovery *r)
+{
+	if (!cli_bool(json_object_get(r->configuration, "guard"), "on") ||
+	    cli_bool(json_object_get(r->present, "guard"), "on"))
+		json_object_del(r->configuration, "guard");
+	if (*cli_str(r->present, "timing"))
+		json_object_del(r->configuration, "timing");
+}
+
+int recovery_plan(struct recovery *r)
+{
+	int ret;
+
+	gather_backups(r);
+	ret = recovery_plan_volumes(r);
+	filter(r, r->configuration, "templates", plan_template);
+	filter(r, r->configuration, "guests", plan_guest);
+	filter(r, r->configuration, "jobs", plan_job);
+	filter(r, r->configuration, "nodes", plan_node);
+	filter(r, r->configuration, "alerts", plan_alert);
+	plan_cluster(r);
+	return ret;
+}

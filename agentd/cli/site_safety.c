@@ -1,0 +1,233 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Obstacles that keep apply from costing data: older or empty disks, and saved memory. */
+#include "site_plan.h"
+
+#include "backup.h"
+#include "definition.h"
+
+#include "policy/repository.h"
+#include "policy/text.h"
+
+#include <unistd.h>
+
+static bool is_cd(const struct guest_spec *spec, const struct spec_disk *d)
+{
+	for (size_t i = 0; i < spec->cdroms.n; i++)
+		if (d == &spec->cdroms.v[i])
+			return true;
+	return false;
+}
+
+static void read_place(struct site_plan *p, const char *place, json_t *seen,
+		       struct backup_view *view)
+{
+	struct err err;
+
+	if (place[0] != '/' || json_object_get(seen, place))
+		return;
+	json_object_set(seen, place, json_true());
+	if (!backup_add_place(p->cli, NULL, place, view, &err))
+		site_add(p, SITE_OTHER, "backups", place,
+			 "cannot tell which guests have backups there: %s", err.text);
+}
+
+static const json_t *known_backups(struct site_plan *p)
+{
+	_cleanup_(backup_view_clear) struct backup_view view = { 0 };
+	json_auto_t *seen = json_object();
+	struct statement *const *s;
+	const char *name;
+	json_t *item;
+	size_t i;
+
+	if (p->backups)
+		return p->backups;
+	backup_view_begin(p->cli, &view);
+	json_array_foreach(p->repositories, i, item)
+		read_place(p, cli_str(item, "path"), seen, &view);
+	vec_each(s, &p->site->statements)
+		if (!strcmp((*s)->kind, "backup"))
+			read_place(p, site_backup_place(p, *s), seen, &view);
+	json_object_foreach(p->guests, name, item)
+		read_place(p, cli_str(json_object_get(item, "backups"), "place"), seen, &view);
+	p->backups = json_incref(view.list);
+	return p->backups;
+}
+
+/* The newest backup of a guest of that name, which holds @volume unless that is NULL. */
+static const json_t *find_backup(struct site_plan *p, const char *guest, const char *volume)
+{
+	const json_t *backups = known_backups(p), *backup, *newest = NULL;
+	size_t i;
+
+	json_array_foreach(backups, i, backup)
+		if ((!strcmp(cli_str(backup, "directory"), guest) ||
+		     !strcmp(cli_str(backup, "owner"), guest)) &&
+		    (!volume || cli_member(json_object_get(backup, "disks"), "volume", volume)) &&
+		    strcmp(cli_str(backup, "id"), cli_str(newest, "id")) > 0)
+			newest = backup;
+	return newest;
+}
+
+static bool has_configuration(const json_t *backup)
+{
+	json_auto_t *directory =
+		json_sprintf("%s/" REPOSITORY_CLUSTERS "/%s", cli_str(backup, "place"),
+			     cli_str(backup, "cluster_id"));
+
+	return *cli_str(backup, "cluster_id") && !cli_bool(backup, "ours") &&
+	       access(json_string_value(directory), F_OK) == 0;
+}
+
+static void refuse_empty(struct site_plan *p, const char *guest, const struct spec_disk *d,
+			 const json_t *backup)
+{
+	const char *place = cli_str(backup, "place");
+	struct buf *out = &site_add(p, SITE_OBSTACLE, "guest", guest,
+				    "its disk %s/%s would be empty, but %s has its backup %s",
+				    d->pool, d->volume, place, cli_str(backup, "id"))
+				   ->details;
+
+	if (has_configuration(backup))
+		buf_printf(out, "to bring the whole cluster back, run `domus cluster restore %s`\n",
+			   place);
+	else
+		buf_printf(out, "to bring it back, %srun `domus backup restore %s --in %s`\n",
+			   cli_str(cli_member(p->pools, "name", d->pool), "path")[0]
+				   ? ""
+				   : "create the pool with `domus pool create`, and ",
+			   guest, place);
+	buf_printf(out, "for an empty disk, run `domus volume create %s/%s SIZE` first\n", d->pool,
+		   d->volume);
+}
+
+static bool will_be_empty(const json_t *volume)
+{
+	return cli_bool(volume, "planned") && cli_bool(volume, "created_empty") &&
+	       !cli_bool(volume, "shared");
+}
+
+void site_mind_new_guest(struct site_plan *p, const struct guest_spec *spec)
+{
+	bool is_fresh = false;
+	const struct spec_disk *d;
+	const json_t *backup;
+
+	vec_each(d, &spec->disks) {
+		const json_t *volume = site_volume(p, d);
+
+		backup = will_be_empty(volume) ? find_backup(p, spec->name, NULL) : NULL;
+		if (backup) {
+			refuse_empty(p, spec->name, d, backup);
+			return;
+		}
+		is_fresh |= cli_bool(volume, "planned") || cli_int(volume, "templates");
+	}
+	backup = is_fresh && !p->site->restores ? find_backup(p, spec->name, NULL) : NULL;
+	if (backup)
+		site_add(p, SITE_OTHER, "guest", spec->name,
+			 "it gets new disks, although %s has a backup %s of a guest of this name",
+			 cli_str(backup, "place"), cli_str(backup, "id"));
+}
+
+/* The ledger knows no age of a volume from before level 9. */
+static const char *why_worse(const json_t *volume, const json_t *present)
+{
+	if (cli_bool(volume, "created_empty"))
+		return cli_bool(volume, "planned") ||
+				       cli_int(volume, "created") > cli_int(present, "created")
+			       ? "was created empty"
+			       : "is older";
+	if (cli_bool(volume, "planned") || cli_int(volume, "created") > cli_int(present, "created"))
+		return NULL;
+	return cli_int(present, "created") ? "is older" : "may be older";
+}
+
+static bool mind_swap(struct site_plan *p, const struct guest_spec *now,
+		      const struct guest_spec *wanted, const struct spec_disk *added)
+{
+	const struct spec_disk *d;
+
+	for (size_t i = 0; (d = spec_volume(now, i)); i++) {
+		const char *why = why_worse(site_volume(p, added), site_volume(p, d));
+
+		if (is_cd(now, d) || spec_drive_with(wanted, d->pool, d->volume) || !why)
+			continue;
+		site_add(p, SITE_OBSTACLE, "guest", now->name,
+			 "its disk %s/%s would be swapped for %s/%s, which %s\n"
+			 "to keep the disk, write \"%s\" into %s.json; `domus guest export %s` "
+			 "prints "
+			 "the file\n"
+			 "to swap it, run `domus guest disk remove %s %s/%s` first",
+			 d->pool, d->volume, added->pool, added->volume, why, d->volume, now->name,
+			 now->name, now->name, d->pool, d->volume);
+		return true;
+	}
+	return false;
+}
+
+static void mind_memory(struct site_plan *p, const json_t *guest, const char *cause)
+{
+	const char *name = cli_str(guest, "name");
+
+	if (json_object_get(guest, "saved"))
+		site_add(p, SITE_OBSTACLE, "guest", name,
+			 "%s would delete its saved memory\n"
+			 "start the guest first, or run `domus guest save %s --forget`",
+			 cause, name);
+}
+
+static bool takes_away(const struct guest_spec *now, const struct guest_spec *wanted)
+{
+	const struct spec_disk *d;
+
+	for (size_t i = 0; (d = spec_volume(now, i)); i++)
+		if (!spec_drive_with(wanted, d->pool, d->volume))
+			return true;
+	return spec_memory_max(wanted) < spec_memory_max(now) || wanted->vcpus < now->vcpus;
+}
+
+void site_mind_edit(struct site_plan *p, const json_t *guest, const struct guest_spec *wanted)
+{
+	_cleanup_(spec_freep) struct guest_spec *now = NULL;
+	const struct spec_disk *d;
+
+	if (definition_parse(definition_next(guest), &now, NULL) < 0)
+		return;
+	if (takes_away(now, wanted))
+		mind_memory(p, guest, "the new definition");
+	for (size_t i = 0; (d = spec_volume(wanted, i)); i++) {
+		const json_t *volume = site_volume(p, d), *backup;
+
+		if (!volume || is_cd(wanted, d) || spec_drive_with(now, d->pool, d->volume) ||
+		    mind_swap(p, now, wanted, d))
+			continue;
+		backup = will_be_empty(volume) ? find_backup(p, now->name, d->volume) : NULL;
+		if (backup)
+			refuse_empty(p, now->name, d, backup);
+	}
+}
+
+void site_mind_undefine(struct site_plan *p, const json_t *guest)
+{
+	const char *name = cli_str(guest, "name");
+	const json_t *kept;
+	size_t i;
+
+	mind_memory(p, guest, "`absent`");
+	json_array_foreach(json_object_get(guest, "memories"), i, kept)
+		site_add(p, SITE_OBSTACLE, "guest", name,
+			 "`absent` would delete the memory of its snapshot %s\n"
+			 "run `domus guest undefine %s` yourself",
+			 cli_str(kept, "snapshot"), name);
+}
+
+void site_mind_resize(struct site_plan *p, const json_t *volume)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+
+	if (*cli_str(volume, "guest") &&
+	    cli_try(p->cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", cli_str(volume, "guest")),
+		    &r))
+		mind_memory(p, r.result, SAY("growing ", cli_str(volume, "name")));
+}

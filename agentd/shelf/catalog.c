@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Lists the backups in a repository. */
+#include "catalog.h"
+
+#include "retention.h"
+#include "shelf.h"
+
+#include "base/mem.h"
+#include "base/mono.h"
+#include "hypervisor/qmp.h"
+#include "hypervisor/spec.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+const char *catalog_uuid(const json_t *backup)
+{
+	return qmp_str(qmp_object(backup, "definition"), "uuid");
+}
+
+json_t *catalog_in(const json_t *list, const char *directory)
+{
+	json_t *found = json_array(), *backup;
+	size_t i;
+
+	json_array_foreach(list, i, backup)
+		if (!strcmp(qmp_str(backup, "directory"), directory))
+			json_array_append(found, backup);
+	return found;
+}
+
+static int newest_first(const void *a, const void *b)
+{
+	return strcmp(qmp_str(*(json_t *const *)b, "id"), qmp_str(*(json_t *const *)a, "id"));
+}
+
+void catalog_sort(json_t *list)
+{
+	size_t n = json_array_size(list);
+	_cleanup_(mem_freep) json_t **all = mem_alloc0((n + 1) * sizeof(json_t *));
+
+	for (size_t i = 0; i < n; i++)
+		all[i] = json_incref(json_array_get(list, i));
+	qsort((void *)all, n, sizeof(json_t *), newest_first);
+	for (size_t i = 0; i < n; i++)
+		json_array_set_new(list, i, all[i]);
+}
+
+static void note_problem(int shelf, const json_t *list, json_t *backup)
+{
+	struct err err = { .text = SHELF_MANIFEST " is damaged, not UTF-8, or of a later version" };
+	bool sound = !json_is_true(json_object_get(backup, "damaged"));
+	const json_t *disk;
+	size_t i;
+
+	json_array_foreach(json_object_get(backup, "disks"), i, disk)
+		sound = sound &&
+			shelf_check(shelf, list, backup, qmp_str(disk, "name"), false, &err) == 0;
+	json_object_del(backup, "problem");
+	if (!sound)
+		json_object_set_new(backup, "problem", json_string(err.text));
+}
+
+/* @uuid NULL: those of all guests. An unreadable manifest may be anybody's. */
+static void add_directory(int root, const char *name, const char *uuid, json_t *all)
+{
+	int shelf = spec_name_ok(name) ? openat(root, name, O_DIRECTORY | O_CLOEXEC) : -1;
+	json_auto_t *list = shelf < 0 ? NULL : shelf_list(shelf);
+	json_t *backup;
+	size_t i;
+
+	json_array_foreach(list, i, backup) {
+		if (uuid && *catalog_uuid(backup) && strcmp(catalog_uuid(backup), uuid) != 0)
+			continue;
+		note_problem(shelf, list, backup);
+		json_object_set_new(backup, "directory", json_string(name));
+		json_array_append(all, backup);
+	}
+	if (shelf >= 0)
+		close(shelf);
+}
+
+static void add_all(int root, json_t *all)
+{
+	struct dirent **names = NULL;
+	int n = scandirat(root, ".", &names, NULL, alphasort);
+
+	for (int i = 0; i < n; free(names[i++]))
+		add_directory(root, names[i]->d_name, NULL, all);
+	free((void *)names);
+}
+
+static const char *uuid_named(const json_t *guests, const char *name)
+{
+	const char *uuid;
+	json_t *claim;
+
+	json_object_foreach((json_t *)guests, uuid, claim)
+		if (!strcmp(qmp_str(claim, "name"), name))
+			return uuid;
+	return NULL;
+}
+
+static bool has_uuid(const json_t *list, const char *uuid)
+{
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (!strcmp(catalog_uuid(json_array_get(list, i)), uuid))
+			return true;
+	return false;
+}
+
+/* The ledger lacks the names from before level 9, and those from a former cluster. */
+static void add_by_search(int root, const char *uuid, json_t *all)
+{
+	json_auto_t *everything = json_array();
+	json_t *backup;
+	size_t i;
+
+	add_all(root, everything);
+	json_array_foreach(everything, i, backup)
+		if (!strcmp(catalog_uuid(backup), uuid))
+			json_array_append(all, backup);
+}
+
+static void add_guest(int root, const char *guest, const json_t *guests, json_t *all)
+{
+	const char *uuid = uuid_named(guests, guest);
+	const json_t *former;
+	size_t i;
+
+	add_directory(root, guest, NULL, all);
+	if (!uuid)
+		return;
+	json_array_foreach(json_object_get(qmp_object(guests, uuid), "former"), i, former)
+		add_directory(root, json_string_value(former) ?: "", uuid, all);
+	if (!has_uuid(all, uuid))
+		add_by_search(root, uuid, all);
+	catalog_sort(all);
+}
+
+json_t *catalog_read(int root, const char *guest, const json_t *claims)
+{
+	json_t *all = json_array();
+
+	if (guest)
+		add_guest(root, guest, qmp_object(claims, "guests"), all);
+	else
+		add_all(root, all);
+	retention_judge(all, claims, time(NULL) * US_PER_S);
+	return all;
+}

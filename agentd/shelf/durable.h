@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Small files that appear whole or not at all. */
+#ifndef DOMUS_SHELF_DURABLE_H
+#define DOMUS_SHELF_DURABLE_H
+
+#include "base/err.h"
+
+/* Creates or replaces @name in the directory @dir, for its owner alone. Blocks until it is on disk. 0, or -EIO. */
+int durable_write(int dir, const char *name, const char *text, struct err *ret_err);
+
+#endif

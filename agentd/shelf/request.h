@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * All work in a repository that is no backup of a guest. domus-keep does it for the agent, and domus
+ * does it itself for a directory that root names.
+ *
+ * A request is {action, path, id?, claims?, ...}. With an id the directory must have that mark.
+ *
+ *	action  further keys            result
+ *	mark                            {id}; a directory without a mark gets new_id
+ *	look                            {presence, text}, as in CMD_REPOSITORY_SEEN
+ *	list    guest?                  {backups, missing, total, free, configurations}
+ *	verify  guest?, backup?, disk?, {text, damaged, owner}
+ *	        job?
+ *	delete  guest, backup           {text, owner, newest_deleted, newest_left}
+ *	prune   guest?                  {text, deleted}
+ *	store   see configuration.h
+ *
+ * With a backup, guest is the subdirectory that holds it. */
+#ifndef DOMUS_SHELF_REQUEST_H
+#define DOMUS_SHELF_REQUEST_H
+
+#include "base/err.h"
+
+#include <jansson.h>
+
+#define REQUEST_MARK ".domus-repository"
+
+/* Blocks, for hours if it verifies. 0 and a new @ret_result, or a negative errno. */
+int request_run(const json_t *request, json_t **ret_result, struct err *ret_err);
+/* -ENODEV if the directory @path has no mark, and -EEXIST if it has another one than @id. */
+int request_check_mark(const char *path, const char *id, struct err *ret_err);
+
+#endif
