@@ -2,8 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Debian packages that building, testing and the lab need.
 #
-#	deps.sh check [model|fuzz|vm|mapping|ocf|systems|web|office|deb|rpm|packages]	names what is missing; status 1 if anything is
-#	deps.sh install [model|fuzz|vm|mapping|ocf|systems|web|office|deb|rpm|packages]	installs it as root, else prints the command that does
+#	deps.sh check [model|fuzz|vm|mapping|ocf|systems|web|office|files|deb|rpm|packages]	names what is missing; status 1 if anything is
+#	deps.sh install [model|fuzz|vm|mapping|ocf|systems|web|office|files|deb|rpm|packages]	installs it as root, else prints the command that does
 #
 # With the word model: what make model needs, and nothing else. With fuzz, vm, mapping, ocf: what make fuzz, make
 # check-vm, make bench-mapping and make bench-ocf need beyond the rest. With systems: what make check-install
@@ -18,7 +18,7 @@ build="gcc libc6-dev make pkg-config python3 libglib2.0-dev libqb-dev libcpg-dev
 	libvotequorum-dev libcmap-dev libcfg-dev libcorosync-common-dev libexpat1-dev libsqlite3-dev
 	libjansson-dev libssl-dev libxml2-dev libdevmapper-dev libiscsi-dev pacemaker-dev bison flex scdoc"
 tests="libcmocka-dev clang-format clang-tidy flake8 mypy shellcheck binutils openssl libxen-dev openssh-client openssh-server zsh"
-lab="corosync python3-pytest python3-pytest-xdist nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
+lab="corosync python3-pytest python3-pytest-xdist python3-hypothesis nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
 	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt
 	ovmf swtpm busybox-static"
 installing="libosinfo-1.0-dev osinfo-db libcrypt-dev xorriso mtools grub-common grub-pc-bin grub-efi-amd64-bin"
@@ -32,6 +32,7 @@ release=$(cut -d . -f 1 /etc/debian_version 2>/dev/null || :)
 systems="mmdebstrap bubblewrap e2fsprogs dnsmasq-base debian-installer-$release-netboot-amd64"
 ocf="libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients"
 web="mmdebstrap e2fsprogs postgresql-client"
+files="guestfish linux-image-cloud-amd64 e2fsprogs"
 office="mmdebstrap e2fsprogs smbclient libnfs-utils"
 deb="$build libosinfo-1.0-dev build-essential debhelper dh-apparmor po-debconf apt-utils"
 rpm="$build libosinfo-1.0-dev rpm"
@@ -114,6 +115,7 @@ ocf) all=$ocf ;;
 systems) all=$systems ;;
 web) all=$web ;;
 office) all=$office ;;
+files) all=$files ;;
 deb) all=$deb ;;
 rpm) all=$rpm ;;
 packages) all=$packages ;;
@@ -140,7 +142,7 @@ install)
 	install
 	;;
 *)
-	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems|web|office|deb|rpm|packages]" >&2
+	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems|web|office|files|deb|rpm|packages]" >&2
 	exit 2
 	;;
 esac

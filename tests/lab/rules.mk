@@ -73,6 +73,12 @@ check-slow:
 	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider $(SIDE_BY_SIDE) \
 		--basetemp=$(abspath $(B))/pytest-slow $(if $K,-k "$K") $(wildcard tests/lab/slow_*.py)
 
+#	make torture-data [STEPS=20000] [SEED=1] [WITHOUT="rule..."]	random commands that must lose no data
+.PHONY: torture-data
+torture-data:
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture_data.py $(or $(STEPS),20000) $(or $(SEED),1) $(WITHOUT)
+
 #	make torture [ROUNDS=200] [SEED=1] [PROFILE=fast|steady]	five guarded nodes under random trouble
 .PHONY: torture
 torture:

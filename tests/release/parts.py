@@ -28,6 +28,7 @@ PARTS = {
     "sanitizers": ["check-sanitizers"],
     "vm": ["check-vm"],
     "torture-migrate": ["torture-migrate"],
+    "torture-data": ["torture-data"],
     "torture": ["torture"],
     "torture-steady": ["torture", "PROFILE=steady", "ROUNDS=60"],
     "cases-full": ["-j1", "case-web", "case-office", "FULL=1"],

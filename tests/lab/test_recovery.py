@@ -1,0 +1,144 @@
+# SPDX-License-Identifier: Apache-2.0
+"""A lost cluster comes back from its repository. One test types the commands of docs/recovery.md."""
+
+from __future__ import annotations
+
+import json
+import re
+import shlex
+import shutil
+import subprocess
+from pathlib import Path
+
+import pytest
+
+from clusterkit import REFUSED, Cluster, refusal
+from datakit import Disks, bare_guest
+from labkit import wait_for
+from recoverykit import MARKERS, RUNNING, SECRET, await_stored, build_appliance, build_site, is_back, lose_cluster, say
+
+GUIDE = Path(__file__).parents[2] / "docs/recovery.md"
+RESTORE = ("cluster", "restore", "/srv/nas", "--passphrase-file", "/srv/passphrase")
+
+
+@pytest.fixture
+def own(make_lab):
+    cluster = Cluster(make_lab(3))
+    cluster.form()
+    return cluster
+
+
+def export(cluster, name):
+    """The cluster's site, as file -> text."""
+    cluster.ask("export", "site", f"/srv/{name}")
+    top = cluster.lab.folder / "srv" / name
+    return {str(file.relative_to(top)): file.read_text() for file in top.rglob("*") if file.is_file()}
+
+
+def test_a_drill_and_then_the_real_thing(own):
+    directory = build_site(own)
+    before = export(own, "site")
+    assert before["secrets/alert-night.token"] == f"{SECRET}\n" and say(own, "diff", "/srv/site").stdout == "no difference\n"
+    assert not any(b"secret\\\" #" in file.read_bytes() for file in directory.rglob("*.json"))
+    lose_cluster(own, ("nas", "passphrase", "site"))
+
+    applied = say(own, "apply", "/srv/site")
+    assert applied.returncode == REFUSED and "domus cluster restore /srv/nas" in applied.stdout and not own.ask("pool", "list")
+    assert refusal(lambda: own.ask(*RESTORE[:3])).status == 2
+    newest = max(directory.glob(".domus/*/2*.json"))
+    sound = newest.read_text()
+    newest.write_text(sound.replace("/bin/true", "/bin/evil"))
+    assert "was changed" in refusal(lambda: own.ask(*RESTORE)).text
+    newest.write_text(json.dumps({key: value for key, value in json.loads(sound).items() if key != "sealed"}))
+    assert "forged" in refusal(lambda: own.ask(*RESTORE)).text
+    newest.write_text(sound, encoding="utf-8-sig", newline="\r\n")
+    plan = own.ask(*RESTORE, "--dry-run")["changes"]
+    assert {change["name"] for change in plan if change["kind"] == "program"} == {"/bin/true", "fence_lab"} and not own.ask("pool", "list")
+
+    files = sorted(directory.rglob("*"))
+    own.ask(*RESTORE, timeout=300)
+    assert {guest["desired"] for guest in own.ask("guest", "list")} == {"stopped"}
+    assert {name: Disks(own).seen_by(name) for name in RUNNING} == MARKERS
+    assert not any(node["fence_agent"] for node in own.ask("node", "list")) and own.ask("backup", "job", "show", "nightly")["disabled"]
+    assert "read-only" in refusal(lambda: own.ask("backup", "create", "web")).text and sorted(directory.rglob("*")) == files
+
+    own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
+    assert is_back(own) and own.ask("repository", "show", "nas")["passphrase"]
+    assert [Disks(own).read(f"gold.v{number}") for number in (1, 2)] == ["template 1", "template 2"]
+    after = export(own, "after")
+    for site in (before, after):
+        site["site"] = [line for line in site["site"].splitlines() if not line.startswith("volume ")]
+    assert after == before and say(own, "apply", "/srv/site").stdout.endswith("nothing to change\n")
+    assert "nothing to change" in say(own, *RESTORE).stdout and is_back(own)
+
+
+def test_what_has_survived_is_adopted(own):
+    directory = build_site(own)
+    own.ask("guest", "destroy", *RUNNING)
+    Disks(own).write("web", "after the backup")
+    await_stored(own, directory, lambda stored: {guest["desired"] for guest in stored["guests"]} == {"stopped"})
+    Disks(own).file("db-data").unlink()
+    lose_cluster(own, ("nas", "passphrase", "domus"))
+    drill = say(own, *RESTORE)
+    assert drill.returncode == REFUSED and "still belongs to the old cluster" in drill.stdout
+    own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
+    assert {name: Disks(own).seen_by(name) for name in RUNNING} == {**MARKERS, "web": ["after the backup"]}
+    assert own.ask("volume", "show", "app")["base"] == "gold.v1"
+
+
+def test_one_damaged_backup_keeps_no_other_guest_down(own):
+    directory = build_site(own)
+    own.ask("backup", "create", "db")
+    older, newer = sorted((directory / "db").iterdir())
+    (newer / "disk1.qcow2").write_bytes(b"")
+    lose_cluster(own, ("nas", "passphrase"))
+    done = say(own, *RESTORE, "--old-cluster-is-off")
+    assert done.returncode == 1 and f"{newer.name}, is damaged" in done.stdout
+    assert {guest["name"]: guest["state"] for guest in own.ask("guest", "list")} == {"app": "running", "db": "stopped", "web": "running"}
+    own.ask("backup", "restore", "db", older.name)
+    own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
+    assert is_back(own)
+
+
+def type_section(cluster, title):
+    """The lab has /srv for the guide's /mnt and /root."""
+    text = GUIDE.read_text().split(f"\n## {title}\n")[1].split("\n#")[0]
+    lines = [line for block in re.findall(r"```\n(.*?)```", text, re.S) for line in block.splitlines()]
+    assert lines
+    said = [say(cluster, *shlex.split(re.sub(r" /(mnt|root)", " /srv", line))[1:]) for line in lines]
+    assert not [(done.args[-5:], done.stderr) for done in said if done.returncode]
+    return "".join(done.stdout for done in said)
+
+
+def test_the_guide(own):
+    build_appliance(own)
+    srv, disks = own.lab.folder / "srv", Disks(own)
+    for directory in ("backup", "tree/etc"):
+        (srv / directory).mkdir(parents=True)
+    (srv / "passphrase").write_text("correct horse battery\n")
+    (srv / "tree/etc/hostname").write_text("the shop\n")
+    for name in ("web", "db"):
+        own.ask("volume", "create", name, "8M")
+        own.ask("guest", "define", "-", stdin=bare_guest(name, name))
+    subprocess.run(["mkfs.ext4", "-qF", "-d", srv / "tree", disks.file("web")], check=True)
+    disks.write("web", "good")
+    disks.write("db", "rows")
+    own.ask("guest", "start", "web", "db")
+
+    def all_is_well():
+        return [own.guest(name)["state"] for name in ("web", "db")] == 2 * ["running"] and (disks.read("web"), disks.read("db")) == ("good", "rows")
+
+    type_section(own, "Before")
+    assert "hostname" in type_section(own, "A file is lost") and (srv / "hostname").read_text() == "the shop\n"
+    with disks.file("web").open("r+b") as disk:
+        disk.write(b"ruin")
+    type_section(own, "A guest is ruined")
+    assert all_is_well() and disks.read("web-replaced") == "ruin"
+    for entry in (srv / "domus").iterdir():
+        shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
+    type_section(own, "The storage is lost")
+    assert all_is_well()
+    await_stored(own, srv / "backup", lambda stored: {guest["desired"] for guest in stored["guests"]} == {"running"})
+    lose_cluster(own, ("backup", "passphrase"))
+    type_section(own, "Everything is lost")
+    wait_for(all_is_well, 30, "the guests do not run", 0.2)

@@ -1,0 +1,179 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Repositories, backup jobs, retention and restores, with stopped guests."""
+
+from __future__ import annotations
+
+import json
+import shutil
+import subprocess
+
+import pytest
+
+from alertkit import Inbox
+from clusterkit import REFUSED, refusal
+from datakit import Disks, age_backups, bare_guest
+from labkit import domus, wait_for
+from recoverykit import create_repository, say
+
+
+@pytest.fixture(scope="module")
+def nas(formed):
+    return create_repository(formed)
+
+
+def make(cluster, name, **wishes):
+    cluster.ask("volume", "create", name, "1M")
+    Disks(cluster).write(name, f"{name} 1")
+    cluster.ask("guest", "define", "-", stdin=bare_guest(name, name, **wishes))
+
+
+def ids(cluster, guest, *words):
+    return [backup["id"] for backup in cluster.ask("backup", "list", guest, *words)]
+
+
+def damage(file):
+    file.write_bytes(file.read_bytes()[:-6] + b"damage")
+
+
+def test_a_restore_gives_the_same_guest_back(cluster, nas):
+    disks = Disks(cluster)
+    make(cluster, "same", nics=[{"bridge": "br0"}], firmware="uefi", tpm=True)
+    cluster.ask("guest", "fact", "same", "tier=web", "weight=2")
+    cluster.ask("backup", "schedule", "same", "last=3", "--to", "nas")
+    wait_for(lambda: cluster.guest("same")["backups"]["last"], 30, "the first schedule makes no backup", 0.1)
+    before = cluster.guest("same")
+    disks.write("same", "ruined")
+    cluster.ask("guest", "disk", "add", "same", "1M")
+    cluster.ask("guest", "set", "same", "memory=64M")
+    cluster.ask("guest", "fact", "same", "tier=db")
+    cluster.ask("guest", "rename", "same", "moved")
+    assert "is called moved now" in refusal(lambda: cluster.ask("backup", "restore", "same")).text
+
+    plan = " ".join(cluster.ask("backup", "restore", "moved", "latest", "--dry-run")["plan"])
+    for line in ("default/same is replaced", "is detached, and keeps its data", "memory", "fact tier db -> web"):
+        assert line in plan
+    assert disks.read("same") == "ruined"
+    cluster.ask("backup", "restore", "moved")
+    after = cluster.guest("moved")
+    assert after["spec"] == {**before["spec"], "name": "moved"} and after["facts"] == before["facts"]
+    assert (disks.read("same"), disks.read("same-replaced")) == ("same 1", "ruined")
+
+    cluster.ask("guest", "delete", "moved", "--disks", "--yes")
+    cluster.ask("backup", "restore", "same")
+    back = cluster.guest("same")
+    assert (back["spec"], back["facts"], back["backups"]["keep_last"]) == (before["spec"], before["facts"], 3)
+    cluster.ask("backup", "restore", "same", "--as", "beside")
+    assert cluster.guest("beside")["uuid"] != before["uuid"] and not cluster.guest("beside").get("backups", {}).get("due_us")
+
+
+def test_a_restore_takes_no_older_backup_unasked(cluster, nas):
+    make(cluster, "stale")
+    for _ in range(2):
+        cluster.ask("backup", "create", "stale", "--to", "nas")
+    newer, older = ids(cluster, "stale")
+    damage(nas / "stale" / newer / "disk0.qcow2")
+    assert "damaged" in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
+    assert older in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
+    assert "DAMAGED" in say(cluster, "backup", "list", "stale").stdout
+    assert say(cluster, "repository", "check", "nas").returncode == 1
+    shutil.rmtree(nas / "stale" / newer)
+    assert "is not found here" in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
+    cluster.ask("backup", "restore", "stale", older)
+
+    cluster.ask("guest", "delete", "stale", "--disks", "--yes")
+    make(cluster, "stale")
+    assert "of another guest of this name" in say(cluster, "backup", "list", "stale").stdout
+    assert refusal(lambda: cluster.ask("backup", "restore", "stale")).status == REFUSED
+
+
+def test_a_job_and_its_retention(cluster, nas):
+    inbox = Inbox(cluster, "damage")
+    for name in ("job-a", "job-b", "uncovered"):
+        make(cluster, name)
+    cluster.ask("backup", "create", "job-a", "--to", "nas")
+    cluster.ask("backup", "job", "set", "night", "guests=job-*,tier=mail", "last=2", "every=4h", "zone=Europe/Berlin", "bandwidth=50M", "verify=7d")
+    wait_for(lambda: (len(ids(cluster, "job-a")), len(ids(cluster, "job-b"))) == (2, 1), 30, "the job makes no first backups", 0.2)
+    assert "uncovered" in cluster.ask("status")["without_backups"]
+    cluster.ask("guest", "fact", "uncovered", "tier=mail")
+    assert "uncovered" not in cluster.ask("status")["without_backups"]
+    for _ in range(3):
+        cluster.ask("backup", "job", "run", "night")
+    *by_job, by_hand = ids(cluster, "job-a")
+    assert len(by_job) == 4 and not cluster.ask("backup", "prune", "job-a", "--dry-run")
+
+    age_backups(nas, 25)
+    damage(nas / "job-a" / by_job[1] / "disk0.qcow2")
+    cluster.ask("alert", "set", "damage", str(inbox.program))
+    cluster.ask("backup", "job", "verify", "night")
+    assert by_job[1] in inbox.wait("backup-damaged")["text"]
+    assert [backup["id"] for backup in cluster.ask("backup", "prune", "job-a", "--dry-run")] == by_job[3:]
+    mark = cluster.mark()
+    cluster.ask("backup", "prune", "job-a")
+    assert ids(cluster, "job-a") == [*by_job[:3], by_hand]
+    cluster.wait_event(f"retention deleted job-a/{by_job[3]}", mark)
+    assert "night" in refusal(lambda: cluster.ask("repository", "delete", "nas")).text
+    cluster.ask("backup", "job", "delete", "night")
+    assert not cluster.ask("backup", "prune", "--dry-run")
+
+
+def test_a_node_without_the_share(cluster, nas):
+    n3 = cluster.node("n3")
+    make(cluster, "far")
+    cluster.ask("backup", "create", "far", "--to", "nas")
+    n3.exec("sh", "-c", "mkdir /var/lib/bare && mount -n --bind /var/lib/bare /srv/nas")
+    n3.agent("restart")
+    try:
+        wait_for(lambda: cluster.ask("repository", "show", "nas")["missing_on"] == ["n3"], 60, "n3 does not miss it", 0.2)
+        assert any("repository nas is missing on n3" in alarm for alarm in cluster.ask("status")["alarms"])
+        cluster.settle()
+        [backup] = domus(n3, "backup", "list", "far")
+        domus(n3, "backup", "verify", "far")
+        domus(n3, "backup", "restore", "far")
+        cluster.ask("guest", "start", "far", "--on", "n3")
+        assert "is the share mounted" in refusal(lambda: cluster.ask("backup", "create", "far")).text
+        assert not list((n3.folder / "lib/bare").iterdir())
+        cluster.ask("guest", "destroy", "far")
+        mark = cluster.mark()
+        domus(n3, "backup", "delete", "far", backup["id"])
+        cluster.wait_event(f"deleted far/{backup['id']}", mark)
+    finally:
+        n3.exec("umount", "-n", "-l", "/srv/nas")
+
+
+def test_another_cluster_is_adopted_after_a_dry_run(cluster, nas):
+    make(cluster, "heir")
+    for _ in range(3):
+        cluster.ask("backup", "schedule", "heir", "off")
+        order = cluster.ask("backup", "schedule", "heir", "last=1", "--to", "nas")["index"]
+        wait_for(lambda: cluster.guest("heir")["backups"]["fulfilled"] > order, 30, "no backup", 0.1)
+    *newer, oldest = ids(cluster, "heir")
+    path = nas / "heir" / oldest / "backup.json"
+    path.write_text(json.dumps({**json.loads(path.read_text()), "cluster_id": "00000000-0000-4000-8000-000000000001"}))
+    age_backups(nas, 25)
+    cluster.ask("backup", "prune", "heir")
+    assert ids(cluster, "heir") == [newer[0], oldest] and "of another cluster" in say(cluster, "backup", "list", "heir").stdout
+    assert oldest in [backup["id"] for backup in cluster.ask("repository", "adopt", "nas", "--dry-run")["expired"]]
+    assert say(cluster, "repository", "adopt", "nas").returncode == REFUSED
+    cluster.ask("repository", "adopt", "nas", "--yes")
+    cluster.ask("backup", "prune", "heir")
+    assert ids(cluster, "heir") == newer[:1]
+
+
+@pytest.mark.parametrize("state", ["running", "stopped"])
+def test_the_seed_comes_back(cluster, nas, state):
+    name, srv = f"cloud-{state}", cluster.lab.folder / "srv"
+    subprocess.run(["qemu-img", "create", "-q", "-f", "qcow2", srv / "cloud.qcow2", "1M"], check=True)
+    (srv / "answers").write_text("#cloud-config\nhostname: only-in-the-seed\n")
+    cluster.ask("guest", "install", name, "--image", "/srv/cloud.qcow2", "--answers", "/srv/answers", "--os", "generic", "--memory", "32M", "--disk-size", "4M")
+    if state == "stopped":
+        cluster.ask("guest", "destroy", name)
+    for _ in range(2):
+        cluster.ask("backup", "create", name, "--to", "nas")
+    before = cluster.guest(name)["spec"]
+    cluster.ask("guest", "destroy", name)
+    cluster.ask("backup", "restore", name)
+    cluster.ask("guest", "delete", name, "--disks", "--yes")
+    assert not cluster.disk(f"{name}-seed").exists()
+    cluster.ask("backup", "restore", name)
+    assert cluster.guest(name)["spec"] == before and b"only-in-the-seed" in cluster.disk(f"{name}-seed").read_bytes()
+    assert cluster.ask("volume", "show", f"{name}-seed")["read_only"]
