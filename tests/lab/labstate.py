@@ -112,12 +112,18 @@ def save_node(node: Node, directory: Path) -> None:
     (directory / "state.txt").write_text(node_state(node))
 
 
+def kernel_crashes() -> str:
+    """Only the kernel says where a QEMU that left no message has crashed, and the labs' bridges soon overwrite that."""
+    lines = subprocess.run(["dmesg"], capture_output=True, text=True, check=False).stdout.splitlines(keepends=True)
+    return "".join(line for line in lines if any(word in line for word in ("segfault", "traps:", "Code:", "Killed process", "type=1326")))
+
+
 def save(lab: Lab, failure: str = "") -> Path:
     """Saves a lab that is up, and returns the new directory. It waits seconds for each process that hangs."""
     parent = lab.build / "failures"
     parent.mkdir(exist_ok=True)
     directory = Path(tempfile.mkdtemp(prefix=f"{time.strftime('%Y%m%d-%H%M%S')}-{lab.name}-", dir=parent))
-    notes = [failure, attempt("load", Path("/proc/loadavg").read_text)]
+    notes = [failure, attempt("load", Path("/proc/loadavg").read_text), attempt("crashes", kernel_crashes)]
     for node in lab.nodes:
         try:
             save_node(node, directory / node.name)
