@@ -434,9 +434,9 @@ def small_pool(cluster: Cluster) -> Iterator[Cluster]:
     """A pool `small` on a disk of 256 KiB in each node."""
     for node in cluster.lab.nodes:
         node.shell("mkdir -p /run/small && mount -n -t tmpfs -o size=256k lab /run/small")
-    if "small" not in {pool["name"] for pool in cluster.ask("pool", "list")}:
-        cluster.ask("pool", "create", "small", "/run/small")
+    cluster.ask("pool", "create", "small", "/run/small")
     yield cluster
+    cluster.ask("pool", "delete", "small")
     for node in cluster.lab.nodes:
         node.shell("umount -n /run/small")
 
