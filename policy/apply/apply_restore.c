@@ -9,8 +9,6 @@
 
 #include "policy/sites.h"
 
-#include <stdlib.h>
-
 #define RETRY_US (10 * US_PER_S)
 
 struct swap {
@@ -79,14 +77,21 @@ static int check_kept(const struct model *m, const struct swap *s, struct err *r
 	return 0;
 }
 
+static const struct guest_volume *volume_numbered(const struct guest *def, const char *number)
+{
+	for (size_t i = 0; i < def->volumes.n; i++)
+		if (!strcmp(NUM(i), number))
+			return &def->volumes.v[i];
+	return NULL;
+}
+
 /* The key is a volume's number in the definition, and the value is "RESTORED,KEPT". */
 static int add_swap(const struct model *m, const struct guest *def,
 		    const struct fence_conf_param *p, swaps *all, struct err *ret_err)
 {
 	_cleanup_(mem_freep) char *restored = mem_strndup(p->value, strcspn(p->value, ","));
 	const char *kept = strchr(p->value, ',');
-	size_t i = strtoul(p->key, NULL, 10);
-	const struct guest_volume *used = i < def->volumes.n ? &def->volumes.v[i] : NULL;
+	const struct guest_volume *used = volume_numbered(def, p->key);
 	struct swap s = { 0 };
 	int rc;
 
