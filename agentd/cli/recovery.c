@@ -121,8 +121,8 @@ static void name_next_steps(const struct recovery *r)
 	if (!r->old_is_off) {
 		backup_say(r->cli,
 			   "no guest is started, and no fence device or backup is enabled; once "
-			   "all old "
-			   "hosts are off, run the command again with --old-cluster-is-off");
+			   "all old hosts are off, run the command again with "
+			   "--old-cluster-is-off");
 		return;
 	}
 	json_array_foreach(json_object_get(r->configuration, "repositories"), i, repository)

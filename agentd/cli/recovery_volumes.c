@@ -56,10 +56,11 @@ static bool plan_from_backup(struct recovery *r, const struct volume_name *v, co
 	size_t i;
 
 	json_array_foreach(json_object_get(r->configuration, "guests"), i, guest) {
-		const json_t *backup = is_used_by(guest, v) ? recovery_backup(r, guest) : NULL,
+		bool uses = is_used_by(guest, v);
+		const json_t *backup = uses ? recovery_backup(r, guest) : NULL,
 			     *disk = disk_in(backup, v);
 
-		is_used |= is_used_by(guest, v);
+		is_used |= uses;
 		if (*cli_str(backup, "problem"))
 			damaged = backup;
 		else if (disk)
@@ -117,9 +118,8 @@ static bool plan_volume(struct recovery *r, json_t *volume, const json_t *found)
 	struct line name;
 
 	STRCPY(name.text, SAY(v.pool, "/", v.name));
-	if (here && strcmp(cli_str(here, "state"), "failed") != 0)
-		return !json_object_set(volume, "adopt", json_true());
-	if (json_object_get(json_object_get(found, v.pool), v.name))
+	if ((here && strcmp(cli_str(here, "state"), "failed") != 0) ||
+	    json_object_get(json_object_get(found, v.pool), v.name))
 		return !json_object_set(volume, "adopt", json_true());
 	json_object_del(volume, "base");
 	return !is_on_another_node(r, volume, name.text) &&

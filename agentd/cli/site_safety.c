@@ -133,12 +133,12 @@ void site_mind_new_guest(struct site_plan *p, const struct guest_spec *spec)
 /* The ledger knows no age of a volume from before level 9. */
 static const char *why_worse(const json_t *volume, const json_t *present)
 {
+	bool is_newer = cli_bool(volume, "planned") ||
+			cli_int(volume, "created") > cli_int(present, "created");
+
 	if (cli_bool(volume, "created_empty"))
-		return cli_bool(volume, "planned") ||
-				       cli_int(volume, "created") > cli_int(present, "created")
-			       ? "was created empty"
-			       : "is older";
-	if (cli_bool(volume, "planned") || cli_int(volume, "created") > cli_int(present, "created"))
+		return is_newer ? "was created empty" : "is older";
+	if (is_newer)
 		return NULL;
 	return cli_int(present, "created") ? "is older" : "may be older";
 }
