@@ -143,6 +143,7 @@ def end_process(pid: int, number: int, deadline_s: float) -> None:
 def ask_holder(folder: Path, log: Path, arguments: list[str]) -> int:
     """Has a node's first process start a program; returns its pid."""
     request = b"".join(os.fsencode(text) + b"\0" for text in (str(log), *arguments))
+    log.touch()     # the program opens it only after the answer
     directory = os.open(folder, os.O_PATH | os.O_DIRECTORY)
     try:
         with socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET) as connection:
