@@ -294,9 +294,21 @@ static bool anybody_waits_for_a_person(const struct quiet *q, const struct model
 	return false;
 }
 
+/* The rules are drawn for two nodes or more, but a node may have come back as an arbiter. */
+static bool rules_lack_a_node(const struct quiet *q, const struct model *m)
+{
+	struct map_iter it = { 0 };
+	const struct node *n;
+	size_t hosts = 0, arbiters = 0;
+
+	while ((n = map_next(m->nodes, &it)))
+		*(n->arbiter ? &arbiters : &hosts) += 1;
+	return q->shape->ruled && arbiters && hosts < 2;
+}
+
 static bool model_settled(const struct quiet *q, const struct model *m)
 {
-	bool may_wait = anybody_waits_for_a_person(q, m);
+	bool may_wait = anybody_waits_for_a_person(q, m) || rules_lack_a_node(q, m);
 	struct map_iter it = { 0 }, it2 = { 0 };
 	const struct guest *g;
 	const struct node *n;
