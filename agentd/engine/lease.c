@@ -130,6 +130,7 @@ static void follow_phase(struct engine *e, const struct guard_state *guardd)
 		return;
 	}
 	e->lease.frozen_at = stamp(e);
+	exec_end_fence_agents(e->exec);
 	engine_log(e, 4, "this node's guard has run out: its guests are frozen");
 }
 

@@ -349,12 +349,11 @@ void exec_sync(struct exec *x, uint32_t node)
 	unfence_follow(x);
 }
 
-void exec_gate_closed(struct exec *x)
+void exec_end_fence_agents(struct exec *x)
 {
 	struct map_iter it = { 0 };
 	struct job *j;
 
-	lives_forget(x);
 	unfence_stop(x);
 	while ((j = map_next(x->jobs, &it))) {
 		if (j->op.kind != OP_FENCE || j->done)
@@ -363,6 +362,12 @@ void exec_gate_closed(struct exec *x)
 			fence_job_end(j);
 		j->busy = j->asked = false;
 	}
+}
+
+void exec_gate_closed(struct exec *x)
+{
+	lives_forget(x);
+	exec_end_fence_agents(x);
 }
 
 void exec_adopt(struct exec *x)

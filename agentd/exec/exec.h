@@ -83,6 +83,8 @@ void exec_device_cancel(struct exec *x, const void *ctx);
 
 /* The gate has closed: what must not go on without it (fence agents) is ended, and begun anew if it is still ordered later. */
 void exec_gate_closed(struct exec *x);
+/* Only the fence agents: for a node that is still current, but whose lease has ended. */
+void exec_end_fence_agents(struct exec *x);
 
 /* All processes here are known, and the model allows each of them (rule G6). */
 bool exec_may_thaw(const struct exec *x);

@@ -278,6 +278,7 @@ void move_progress(struct exec *x, const struct local *l);	/* a migration's sour
 void step_activate(struct job *j);
 void step_resume_source(struct job *j);
 void step_fence(struct job *j);
+struct fence_runner exec_gated_fence(struct exec *x);	/* asks the gate before each call of an agent but `on` (rule G5) */
 void fence_job_end(struct job *j);		/* kills its agent; what that has told the device may still happen */
 void step_volume(struct job *j);		/* makes or deletes one */
 void step_volume_change(struct job *j);

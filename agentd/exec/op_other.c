@@ -5,12 +5,40 @@
 #include "policy/device.h"
 #include "policy/text.h"
 
+static int gated_call(void *runner, const struct fence_call *call, fence_called_fn *done, void *ctx, struct err *ret_err)
+{
+	const struct exec *x = runner;
+
+	if (strcmp(call->action, "on") != 0 && !exec_may_run(x))
+		return err_set(ret_err, -ENOLINK, "the node that runs the fence agent has lost the majority");
+	return x->conf.fence.ops->call(x->conf.fence.runner, call, done, ctx, ret_err);
+}
+
+static void gated_cancel(void *runner, void *ctx)
+{
+	const struct exec *x = runner;
+
+	x->conf.fence.ops->cancel(x->conf.fence.runner, ctx);
+}
+
+struct fence_runner exec_gated_fence(struct exec *x)
+{
+	static const struct fence_runner_ops ops = { .call = gated_call, .cancel = gated_cancel };
+
+	return (struct fence_runner){ &ops, x };
+}
+
 static void fenced(void *ctx, const struct err *err, uint32_t level)
 {
 	struct job *j = ctx;
 
 	j->fence = NULL;
 	j->level = level;
+	if (err->code && !exec_may_run(j->x)) {	/* no failure of the device: it is tried again when the gate is open */
+		fence_job_end(j);
+		j->busy = j->asked = false;
+		return;
+	}
 	if (err->code == -EINPROGRESS) {	/* Pacemaker is asked once more, when the node has left the ring */
 		j->asked = false;
 		j->tried = true;
@@ -75,6 +103,7 @@ void fence_job_end(struct job *j)
 void step_fence(struct job *j)
 {
 	const struct node *victim = model_node(j->x->conf.model, j->op.victim);
+	const struct fence_runner runner = exec_gated_fence(j->x);
 	struct fence_plan plan;
 
 	if (j->asked && !j->fence) {
@@ -93,6 +122,6 @@ void step_fence(struct job *j)
 		return;
 	}
 	plan = exec_fence_plan(victim, true);
-	j->fence = levels_start(&j->x->conf.env, &j->x->conf.fence, &plan, fenced, j);
+	j->fence = levels_start(&j->x->conf.env, &runner, &plan, fenced, j);
 	j->asked = j->busy = true;
 }

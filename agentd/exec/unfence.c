@@ -57,6 +57,7 @@ static const struct fence_device *next_device(const struct exec *x)
 static void switch_next(struct exec *x)
 {
 	const struct fence_device *d = next_device(x);
+	const struct fence_runner runner = exec_gated_fence(x);
 	struct fence_request request;
 	struct err err = { 0 };
 
@@ -64,8 +65,7 @@ static void switch_next(struct exec *x)
 		exec_fence_request(me(x), d, &request);
 		request.aim = FENCE_AIM_ON;
 		x->unfence.at = d->state.set;
-		x->unfence.job =
-			fence_start(&x->conf.env, &x->conf.fence, &request, switched, x, &err);
+		x->unfence.job = fence_start(&x->conf.env, &runner, &request, switched, x, &err);
 		explicit_bzero(&request, sizeof(request));
 	}
 	if (!x->unfence.job)

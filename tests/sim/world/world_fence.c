@@ -132,6 +132,8 @@ static void has_run(void *arg)
 {
 	struct fence_run *f = arg;
 
+	if (f->off && f->done)
+		world_gate_fence_goes_on(f->runner);
 	if (!reachable(f))
 		f->fate = WORLD_FENCE_REFUSED;
 	f->answer = answer(f);

@@ -180,6 +180,14 @@ void world_gate_fence(const struct world_node *n, const struct world_node *victi
 	world_gate(n, "fence a node");
 }
 
+void world_gate_fence_goes_on(const struct world_node *n)
+{
+	const struct engine *e = n->engine;
+
+	if (e && !n->dying && !e->half.job && (e->lease.frozen || (!e->was_current && !engine_current(e))))
+		world_break(n->w, "%s knows that its gate is shut, and has not ended its fence agent", n->name);
+}
+
 void world_gate(const struct world_node *n, const char *what)
 {
 	const char *shut = n->dying ? NULL : gate_is_shut(n);

@@ -202,6 +202,7 @@ void world_host_free(struct world *w);
 struct driver world_driver_of(struct world_node *n);
 bool world_told_once(const struct world_node *n);	/* its corosync has said that its present ring is quorate */
 void world_gate(const struct world_node *n, const char *what);		/* rule G5: it must be open */
+void world_gate_fence_goes_on(const struct world_node *n);	/* an `off` of it reaches the device */
 void world_gate_fence(const struct world_node *n, const struct world_node *victim);	/* likewise, or rule L9 allows it */
 bool world_point(struct world_node *n, enum world_point point);		/* whether what it does there takes effect */
 bool world_point_torn(const struct world_node *n);			/* it has just died in the middle of a write */
