@@ -81,12 +81,15 @@ static json_t *read_catalog(const struct work *w)
 
 static int list(const struct work *w)
 {
-	json_t *backups = read_catalog(w);
-	bool missing = w->guest && !json_array_size(backups) &&
-		       faccessat(w->root, w->guest, R_OK | X_OK, 0) < 0;
+	int refused = w->guest && faccessat(w->root, w->guest, R_OK | X_OK, 0) < 0 ? errno : 0;
 	struct statvfs fs = { 0 };
+	json_t *backups;
 
-	set_text(w, "missing", missing ? strerror(errno) : "");
+	if (refused && refused != ENOENT)
+		return err_set(w->err, -refused, "cannot read %s/%s: %s", w->path, w->guest,
+			       strerror(refused));
+	backups = read_catalog(w);
+	set_text(w, "missing", refused && !json_array_size(backups) ? strerror(refused) : "");
 	fstatvfs(w->root, &fs);
 	json_object_update_new(w->result,
 			       json_pack("{s:o, s:I, s:I, s:o}", "backups", backups, "total",

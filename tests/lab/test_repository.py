@@ -4,15 +4,20 @@
 from __future__ import annotations
 
 import json
+import os
 import shutil
+import signal
 import subprocess
+import time
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 import pytest
 
 from alertkit import Inbox
 from clusterkit import REFUSED, refusal
 from datakit import Disks, age_backups, bare_guest
-from labkit import domus, wait_for
+from labkit import PYTHON, domus, wait_for
 from recoverykit import create_repository, say
 
 
@@ -138,6 +143,73 @@ def test_a_node_without_the_share(cluster, nas):
         cluster.wait_event(f"deleted far/{backup['id']}", mark)
     finally:
         n3.exec("umount", "-n", "-l", "/srv/nas")
+
+
+def test_a_hung_share_stalls_no_agent(cluster, nas):
+    for name in ("busy", "beside-busy"):
+        make(cluster, name)
+    cluster.ask("backup", "create", "busy", "--to", "nas")
+    shares = [node.start("share.log", PYTHON, str(Path(__file__).with_name("deadshare.py")), "/srv/nas") for node in cluster.lab.nodes]
+    try:
+        for node in cluster.lab.nodes:
+            wait_for(lambda: "deadshare" in node.exec("cat", "/proc/self/mounts").stdout, 20, "the share is not mounted", 0.05)
+        mark = cluster.mark()
+        cluster.ask("guest", "fact", "busy", "tier=web")
+        with ThreadPoolExecutor() as pool:
+            calls = [pool.submit(say, cluster, "backup", verb, "busy") for verb in ("list", "create")]
+            cluster.ask("guest", "start", "beside-busy", "--on", "n1")
+            cluster.ask("guest", "migrate", "beside-busy", "n2")
+            cluster.ask("guest", "destroy", "beside-busy")
+            assert not any(call.done() for call in calls)
+        assert all(call.result().returncode and "30 s" in call.result().stderr for call in calls)
+        assert not [event for event in cluster.events(mark) if "silent" in event or "away" in event]
+    finally:
+        for node, share in zip(cluster.lab.nodes, shares):
+            node.exec("umount", "-n", "-c", "-l", "/srv/nas", check=False)
+            os.kill(share, signal.SIGKILL)
+    wait_for(lambda: not cluster.ask("repository", "show", "nas")["missing_on"], 90, "the repository does not come back", 0.2)
+    cluster.ask("backup", "create", "busy")
+    cluster.ask("backup", "restore", "busy")
+
+
+def test_an_operator_uses_repositories_but_no_paths(cluster, nas):
+    n2, group = cluster.node("n2"), cluster.lab.folder / "group"
+    group.write_text("root:x:0:\ndomus:x:65534:\n")
+    make(cluster, "shift")
+
+    def operator(*words):
+        return n2.exec("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups", "domus", *words, check=False)
+    n2.exec("mount", "-n", "--bind", str(group), "/etc/group")
+    try:
+        mark = cluster.mark()
+        assert operator("backup", "create", "shift", "--to", "nas").returncode == 0
+        [backup] = ids(cluster, "shift")
+        assert backup in operator("backup", "list", "shift").stdout and operator("backup", "verify", "shift").returncode == 0
+        for words in (("backup", "create", "shift", "--to", "/srv"), ("backup", "delete", "shift", backup, "--in", "/srv/nas"),
+                      ("backup", "restore", "shift"), ("repository", "create", "other", "/srv"), ("cluster", "restore", "/srv/nas")):
+            said = operator(*words)
+            assert said.returncode and ("root" in said.stderr or "Permission denied" in said.stderr), said
+        assert ids(cluster, "shift") == [backup] and not Disks(cluster).files("shift-replaced")
+        assert operator("backup", "delete", "shift", backup).returncode == 0
+        cluster.wait_event(f"deleted shift/{backup}", mark)
+    finally:
+        n2.exec("umount", "-n", "/etc/group")
+
+
+@pytest.mark.parametrize("state", ["running", "stopped"])
+def test_a_job_keeps_to_its_bandwidth(cluster, nas, state):
+    name = f"thin-{state}"
+    cluster.ask("volume", "create", name, "16M")
+    Disks(cluster).file(name).write_bytes(os.urandom(16 << 20))
+    cluster.ask("guest", "define", "-", stdin=bare_guest(name, name))
+    if state == "running":
+        cluster.ask("guest", "start", name)
+    began = time.monotonic()
+    cluster.ask("backup", "job", "set", name, f"guests={name}", "last=1", "bandwidth=4M")
+    wait_for(lambda: ids(cluster, name), 90, "the job makes no backup", 0.2)
+    assert time.monotonic() - began > 3
+    cluster.ask("backup", "job", "delete", name)
+    cluster.ask("guest", "destroy", name)
 
 
 def test_another_cluster_is_adopted_after_a_dry_run(cluster, nas):
