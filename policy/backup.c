@@ -74,11 +74,16 @@ struct volume *backup_held(const struct model *m, const struct guest *g, size_t 
 	return NULL;
 }
 
-bool backup_is_seed(const struct volume *v)
+bool backup_names_seed(const char *name)
 {
-	const char *end = v && v->medium ? strrchr(v->name, '-') : NULL;
+	const char *end = strrchr(name, '-');
 
 	return end && !strcmp(end, "-seed");
+}
+
+bool backup_is_seed(const struct volume *v)
+{
+	return v && v->medium && backup_names_seed(v->name);
 }
 
 static uint32_t node_in_repository(const struct model *m, const struct guest *g)

@@ -24,6 +24,8 @@ struct backup_turn *backup_turn(const struct guest *g, const char *job);
 bool backup_holds(const struct volume *v);
 /* The guest's volume that a backup holds after the first @skip of them; NULL: there is none. */
 struct volume *backup_held(const struct model *m, const struct guest *g, size_t skip);
+/* Whether `guest install` gives a cloud-init seed such a name. */
+bool backup_names_seed(const char *name);
 /* Whether @v, which may be NULL, is a cloud-init seed. A backup copies it too; it never changes. */
 bool backup_is_seed(const struct volume *v);
 /* The node that could make it now; 0: none. */

@@ -30,6 +30,8 @@ bool backup_add_place(struct cli *cli, const char *guest, const char *place,
 /* Fills view->repositories, if an agent answers. */
 void backup_view_begin(struct cli *cli, struct backup_view *view);
 void backup_view_clear(struct backup_view *view);
+/* The path of the file of one of the disks of @backup, as a new string. */
+char *backup_disk_path(const json_t *backup, const json_t *disk);
 /* Gathers the backups of the first argument, by --in, and chooses @id. NULL or "latest": the guest's newest. */
 int backup_choose(struct cli *cli, const char *id, struct backup_view *ret);
 /* The second argument, or NULL if there is none or it is "latest". */
@@ -51,8 +53,6 @@ int backup_check(struct cli *cli, const struct backup_view *view);
 bool backup_json(struct cli *cli, const json_t *result);
 void backup_print_list(struct cli *cli, const json_t *list);
 void backup_print_rules(struct cli *cli, const json_t *backup);
-/* Prints one line that is safe for a terminal, unless --json is given. */
-void backup_say(struct cli *cli, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 
 /* cli_backup.c */
 /* Prints the schedule, the last backup and the last failure. @b: a guest's key "backups", or NULL. */

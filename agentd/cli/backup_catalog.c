@@ -14,6 +14,15 @@
 
 #define TASK_TIMEOUT_S (30 * 86400)
 
+char *backup_disk_path(const json_t *backup, const json_t *disk)
+{
+	struct buf path = { 0 };
+
+	buf_printf(&path, "%s/%s/%s/%s.qcow2", cli_str(backup, "place"),
+		   cli_str(backup, "directory"), cli_str(backup, "id"), cli_str(disk, "name"));
+	return buf_take(&path);
+}
+
 void backup_view_clear(struct backup_view *view)
 {
 	json_decref(view->list);

@@ -30,16 +30,9 @@ static void add_disks(const json_t *backup, arguments *args)
 	const json_t *disk;
 	size_t i;
 
-	json_array_foreach(json_object_get(backup, "disks"), i, disk) {
-		struct buf file = { 0 };
-
-		if (cli_int(disk, "slot") >= SPEC_SLOT_CDROM || cli_bool(disk, "medium"))
-			continue;
-		buf_printf(&file, "%s/%s/%s/%s.qcow2", cli_str(backup, "place"),
-			   cli_str(backup, "directory"), cli_str(backup, "id"),
-			   cli_str(disk, "name"));
-		vec_push(args, buf_take(&file));
-	}
+	json_array_foreach(json_object_get(backup, "disks"), i, disk)
+		if (cli_int(disk, "slot") < SPEC_SLOT_CDROM && !cli_bool(disk, "medium"))
+			vec_push(args, backup_disk_path(backup, disk));
 }
 
 static void run_child(arguments *args, int out)
@@ -128,7 +121,7 @@ static void print_lines(struct cli *cli, const char *key, struct buf *text)
 		if (!*line)
 			continue;
 		json_array_append_new(json_object_get(result, key), json_string(buf_cstr(&safe)));
-		backup_say(cli, "%s", line);
+		cli_say(cli, "%s", line);
 	}
 	backup_json(cli, result);
 }

@@ -195,7 +195,7 @@ static int run_list(struct cli *cli, const struct reply *jobs, const json_t *job
 	if (!cli_json(cli, jobs) && i)
 		text_table_print(&t, cli->io->out);
 	else if (!i)
-		backup_say(cli, "no backup jobs; see `domus backup job --help`");
+		cli_say(cli, "no backup jobs; see `domus backup job --help`");
 	text_table_free(&t);
 	return 0;
 }
@@ -253,7 +253,7 @@ static int run_set(struct cli *cli, const struct reply *jobs, const json_t *old)
 		return ret;
 	run_show(cli, &now, cli_member(now.result, "name", cli->args[1]) ?: job);
 	if (!old && !cli_bool(job, "disabled"))
-		backup_say(cli, "its first backups begin now");
+		cli_say(cli, "its first backups begin now");
 	return 0;
 }
 
@@ -310,7 +310,7 @@ static int run_now(struct cli *cli, const struct reply *jobs, const json_t *job)
 	if (ret == 0 && waits)
 		ret = follow(&f, &ended);
 	if (ret == 0 && !cli_json(cli, &begun))
-		backup_say(cli, waits ? "job %s has made its backups" : "job %s runs now", f.name);
+		cli_say(cli, waits ? "job %s has made its backups" : "job %s runs now", f.name);
 	return ret;
 }
 

@@ -3,7 +3,6 @@
 #include "backup.h"
 #include "text.h"
 
-#include <stdarg.h>
 #include <string.h>
 
 bool backup_json(struct cli *cli, const json_t *result)
@@ -11,20 +10,6 @@ bool backup_json(struct cli *cli, const json_t *result)
 	if (cli_flag(cli, OPT_JSON))
 		cli_print_json(cli, &(struct reply){ .current = true }, result);
 	return cli_flag(cli, OPT_JSON);
-}
-
-void backup_say(struct cli *cli, const char *fmt, ...)
-{
-	_cleanup_(buf_free) struct buf safe = { 0 };
-	char text[2048];
-	va_list ap;
-
-	va_start(ap, fmt);
-	vsnprintf(text, sizeof(text), fmt, ap);
-	va_end(ap);
-	text_safe(&safe, text);
-	if (!cli_flag(cli, OPT_JSON))
-		fprintf(cli->io->out, "%s\n", buf_cstr(&safe));
 }
 
 static void bytes_cell(struct text_table *t, uint64_t bytes)
@@ -167,8 +152,8 @@ int backup_verify(struct cli *cli)
 
 	json_object_del(view.chosen, "problem");
 	if (ret == 0 && !backup_json(cli, view.chosen))
-		backup_say(cli, "all disk files that %s needs are as they were written",
-			   cli_str(view.chosen, "id"));
+		cli_say(cli, "all disk files that %s needs are as they were written",
+			cli_str(view.chosen, "id"));
 	return ret;
 }
 
@@ -210,8 +195,8 @@ int backup_delete(struct cli *cli)
 	json_array_foreach(view.list, i, other)
 		if (is_beside(other, backup) &&
 		    !strcmp(cli_str(other, "full"), cli_str(backup, "full")))
-			backup_say(cli, "deleted backup %s of %s", cli_str(other, "id"),
-				   cli_str(other, "directory"));
+			cli_say(cli, "deleted backup %s of %s", cli_str(other, "id"),
+				cli_str(other, "directory"));
 	return 0;
 }
 
@@ -275,11 +260,11 @@ int backup_prune(struct cli *cli)
 	if (backup_json(cli, gone))
 		return ret ?: view.incomplete;
 	if (json_array_size(gone)) {
-		backup_say(cli, dry ? "retention would delete these backups:"
-				    : "deleted these backups:");
+		cli_say(cli,
+			dry ? "retention would delete these backups:" : "deleted these backups:");
 		backup_print_list(cli, gone);
 	} else if (ret == 0) {
-		backup_say(cli, "retention deletes nothing");
+		cli_say(cli, "retention deletes nothing");
 	}
 	return ret ?: view.incomplete;
 }

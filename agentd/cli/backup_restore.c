@@ -5,6 +5,7 @@
 #include "restore.h"
 #include "text.h"
 
+#include "base/mem.h"
 #include "policy/text.h"
 
 #define TIMEOUT_S (7 * 86400)
@@ -17,11 +18,10 @@ static void print_plan(struct restore *r)
 	size_t i;
 
 	text_time(&when, cli_int(backup, "time_us"));
-	backup_say(r->cli,
-		   "restoring %s %s from backup %s/%s of %s:", r->request ? "guest" : "volume",
-		   r->name, cli_str(backup, "directory"), cli_str(backup, "id"), buf_cstr(&when));
+	cli_say(r->cli, "restoring %s %s from backup %s/%s of %s:", r->request ? "guest" : "volume",
+		r->name, cli_str(backup, "directory"), cli_str(backup, "id"), buf_cstr(&when));
 	json_array_foreach(lines, i, line)
-		backup_say(r->cli, "  %s", json_string_value(line));
+		cli_say(r->cli, "  %s", json_string_value(line));
 }
 
 static void add_if_reached(const struct restore *r, const struct volume_name *v, json_t *disks)
@@ -53,14 +53,12 @@ static json_t *place_beside(const struct restore *r, json_t *params)
 static int import(struct restore *r, const struct restore_disk *d, made_volumes *made)
 {
 	const json_t *backup = r->view.chosen;
-	json_auto_t *file = json_sprintf("%s/%s/%s/%s.qcow2", cli_str(backup, "place"),
-					 cli_str(backup, "directory"), cli_str(backup, "id"),
-					 cli_str(d->disk, "name"));
+	_cleanup_(mem_freep) char *file = backup_disk_path(backup, d->disk);
 	json_t *params;
 
 	if (r->before_swaps)
-		return restore_import_joined(r, d, json_string_value(file), made);
-	params = json_pack("{s:s, s:s, s:O, s:s, s:O*}", "pool", d->made.pool, "name", d->made.name,
+		return restore_import_joined(r, d, file, made);
+	params = json_pack("{s:s, s:s, s:s, s:s, s:O*}", "pool", d->made.pool, "name", d->made.name,
 			   "path", file, "format",
 			   cli_bool(d->disk, "medium") ? "iso" : cli_str(d->disk, "format"),
 			   "repository", json_object_get(backup, "repository"));
@@ -146,15 +144,15 @@ static void print_result(const struct restore *r, const json_t *volumes)
 	if (backup_json(r->cli, result))
 		return;
 	vec_each(d, &r->disks) {
-		backup_say(r->cli, "%s/%s is restored from %s", d->target.pool, d->target.name,
-			   cli_str(result, "id"));
+		cli_say(r->cli, "%s/%s is restored from %s", d->target.pool, d->target.name,
+			cli_str(result, "id"));
 		if (d->kept.name[0] && !volume_find(volumes, &d->kept))
-			backup_say(r->cli, "the pool had no data of it to keep");
+			cli_say(r->cli, "the pool had no data of it to keep");
 	}
 	if (json_array_size(json_object_get(result, "replaced")))
-		backup_say(r->cli, "the replaced volumes stay until you delete them");
+		cli_say(r->cli, "the replaced volumes stay until you delete them");
 	if (r->request)
-		backup_say(r->cli, "start the guest with `domus guest start %s`", r->name);
+		cli_say(r->cli, "start the guest with `domus guest start %s`", r->name);
 	if (r->request && !r->old.result)
 		backup_print_rules(r->cli, r->view.chosen);
 }

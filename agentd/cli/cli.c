@@ -66,6 +66,20 @@ int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 	return exit_code;
 }
 
+void cli_say(struct cli *cli, const char *fmt, ...)
+{
+	_cleanup_(buf_free) struct buf safe = { 0 };
+	char text[2048];
+	va_list ap;
+
+	va_start(ap, fmt);
+	vsnprintf(text, sizeof(text), fmt, ap);
+	va_end(ap);
+	text_safe(&safe, text);
+	if (!cli_flag(cli, OPT_JSON))
+		fprintf(cli->io->out, "%s\n", buf_cstr(&safe));
+}
+
 bool cli_flag(const struct cli *cli, enum cli_option o)
 {
 	return cli->options[o] || (cli->verb && cli->verb->preset & OPT_BIT(o));

@@ -99,6 +99,7 @@ enum cli_option {
 	OPT_PASSPHRASE_FILE,
 	OPT_READ_ONLY,
 	OPT_OLD_CLUSTER_IS_OFF,
+	OPT_CONFIGURATION,
 	OPT_FILESYSTEM,
 	OPT_MAX
 };
@@ -188,6 +189,8 @@ struct cli_option_info {
 };
 extern const struct cli_option_info cli_options[OPT_MAX];
 
+/* Prints one line that is safe for a terminal, unless --json is given. */
+void cli_say(struct cli *cli, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* "domus: " and one safe line on stderr; returns @exit_code. */
 int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));

@@ -81,8 +81,8 @@ static int run_list(struct cli *cli)
 	if (ret == 0 && !cli_json(cli, &r) && i)
 		text_table_print(&t, cli->io->out);
 	else if (ret == 0 && !i)
-		backup_say(cli,
-			   "no repositories; create one with `domus repository create NAME PATH`");
+		cli_say(cli,
+			"no repositories; create one with `domus repository create NAME PATH`");
 	text_table_free(&t);
 	return ret;
 }
@@ -140,10 +140,10 @@ static int run_passphrase(struct cli *cli)
 				 "repository passphrase: type one, or give --passphrase-file");
 	ret = ret ?: set_passphrase(cli, passphrase, &r);
 	if (ret == 0 && !cli_json(cli, &r))
-		backup_say(cli,
-			   "set the passphrase of %s; keep it outside the cluster, since a restore "
-			   "needs it",
-			   cli->args[0]);
+		cli_say(cli,
+			"set the passphrase of %s; keep it outside the cluster, since a restore "
+			"needs it",
+			cli->args[0]);
 	return ret;
 }
 
@@ -189,8 +189,8 @@ static int report_new(struct cli *cli)
 	repository = cli_member(r.result, "name", f.name);
 	if (cli_flag(cli, OPT_JSON))
 		cli_print_json(cli, &r, repository ?: json_null());
-	backup_say(cli, "created repository %s in %s, seen by %s", f.name, cli->args[1],
-		   nodes_of(repository, "seen_by").text);
+	cli_say(cli, "created repository %s in %s, seen by %s", f.name, cli->args[1],
+		nodes_of(repository, "seen_by").text);
 	if (nodes_of(repository, "missing_on").text[0])
 		cli_error(cli, 0, "it is missing on %s; mount the same share there",
 			  nodes_of(repository, "missing_on").text);
@@ -314,10 +314,10 @@ static void print_adoption(struct cli *cli, const json_t *plan)
 {
 	const json_t *expired = json_object_get(plan, "expired");
 
-	backup_say(cli, "this cluster would adopt these backups:");
+	cli_say(cli, "this cluster would adopt these backups:");
 	backup_print_list(cli, json_object_get(plan, "adopted"));
-	backup_say(cli, json_array_size(expired) ? "retention would then delete these:"
-						 : "retention would delete none of them yet");
+	cli_say(cli, json_array_size(expired) ? "retention would then delete these:"
+					      : "retention would delete none of them yet");
 	if (json_array_size(expired))
 		backup_print_list(cli, expired);
 }
@@ -333,7 +333,7 @@ static int confirm_adoption(struct cli *cli)
 				 "repository adopt: nothing is changed; add --yes to adopt them");
 	ret = cli_call(cli, METHOD_REPOSITORY_ADOPT, name_params(cli), &r);
 	if (ret == 0)
-		backup_say(cli, "adopted the backups in %s", cli->args[0]);
+		cli_say(cli, "adopted the backups in %s", cli->args[0]);
 	return ret;
 }
 
@@ -352,7 +352,7 @@ static int run_adopt(struct cli *cli)
 	plan = foresee_adoption(json_object_get(listing.result, "backups"), claims.result);
 	backup_json(cli, plan);
 	if (!json_array_size(json_object_get(plan, "adopted"))) {
-		backup_say(cli, "all backups in %s are this cluster's already", cli->args[0]);
+		cli_say(cli, "all backups in %s are this cluster's already", cli->args[0]);
 		return 0;
 	}
 	if (!cli_flag(cli, OPT_JSON))

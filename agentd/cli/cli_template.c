@@ -6,6 +6,7 @@
 #include "show.h"
 
 #include "install/identity.h"
+#include "policy/backup.h"
 #include "policy/text.h"
 
 /* Refuses what the ledger would refuse after the copies, which take long. */
@@ -191,7 +192,7 @@ static int delete_volume(struct cli *cli, const json_t *used)
 	if (ret || !volume || *cli_str(volume, "guest") || cli_int(volume, "templates"))
 		return ret;
 	if (cli_bool(volume, "shared") &&
-	    !(cli_bool(volume, "read_only") && volume_is_seed(v.name)))
+	    !(cli_bool(volume, "read_only") && backup_names_seed(v.name)))
 		return 0;
 	return volume_delete(cli, &v);
 }

@@ -95,13 +95,6 @@ bool volume_is_of(const json_t *volume, const char *guest)
 	return false;
 }
 
-bool volume_is_seed(const char *name)
-{
-	const char *end = strrchr(name, '-');
-
-	return end && !strcmp(end, "-seed");
-}
-
 enum verdict volume_create_look(struct follow *f, const struct reply *r, struct buf *text)
 {
 	const json_t *volume = volume_find(r->result, f->ctx);

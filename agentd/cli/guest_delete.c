@@ -2,6 +2,8 @@
  * domus guest delete. */
 #include "change.h"
 
+#include "policy/backup.h"
+
 #include <fnmatch.h>
 #include <string.h>
 
@@ -11,7 +13,7 @@ static bool is_own(const json_t *guest, const json_t *used, const json_t *volume
 	if (!cli_bool(used, "readonly"))
 		return !cli_bool(volume, "shared");
 	return cli_bool(json_object_get(guest, "spec"), "cloud_init") &&
-	       volume_is_seed(cli_str(used, "name")) && !cli_int(volume, "templates") &&
+	       backup_names_seed(cli_str(used, "name")) && !cli_int(volume, "templates") &&
 	       json_array_size(json_object_get(volume, "guests")) == 1;
 }
 

@@ -8,8 +8,11 @@
 #include "policy/text.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <ftw.h>
 #include <stdlib.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #define SOURCE "the stored configuration"
 
@@ -119,24 +122,49 @@ static void name_next_steps(const struct recovery *r)
 	size_t i;
 
 	if (!r->old_is_off) {
-		backup_say(r->cli,
-			   "no guest is started, and no fence device or backup is enabled; once "
-			   "all old hosts are off, run the command again with "
-			   "--old-cluster-is-off");
+		cli_say(r->cli,
+			"no guest is started, and no fence device or backup is enabled; once "
+			"all old hosts are off, run the command again with "
+			"--old-cluster-is-off");
 		return;
 	}
 	json_array_foreach(json_object_get(r->configuration, "repositories"), i, repository)
-		if (!cli_bool(repository, "read_only"))
-			backup_say(r->cli,
-				   "retention leaves the old cluster's backups alone until you run "
-				   "`domus repository adopt %s`",
-				   cli_str(repository, "name"));
+		if (!r->is_own && !cli_bool(repository, "read_only"))
+			cli_say(r->cli,
+				"retention leaves the old cluster's backups alone until you run "
+				"`domus repository adopt %s`",
+				cli_str(repository, "name"));
 }
 
 static int remove_entry(const char *path, const struct stat *st, int kind, struct FTW *at)
 {
 	(void)st, (void)kind, (void)at;
 	return remove(path);
+}
+
+/* A child removes @directory as soon as @ret_fd is closed, so also when this process is killed. */
+static pid_t start_remover(const char *directory, int *ret_fd)
+{
+	int fds[2];
+	pid_t pid;
+	char c;
+
+	if (pipe2(fds, O_CLOEXEC) < 0)
+		return -1;
+	pid = fork();
+	if (pid == 0) {
+		setsid();
+		dup2(fds[0], STDIN_FILENO);
+		closefrom(STDIN_FILENO + 1);
+		while (read(STDIN_FILENO, &c, 1) < 0 && errno == EINTR)
+			continue;
+		_exit(nftw(directory, remove_entry, 4, FTW_DEPTH | FTW_PHYS) != 0);
+	}
+	close(fds[0]);
+	if (pid < 0)
+		close(fds[1]);
+	*ret_fd = fds[1];
+	return pid;
 }
 
 static size_t count_left_out(const site_changes *changes)
@@ -154,12 +182,14 @@ static int restore(struct recovery *r)
 {
 	char directory[] = "/run/domus-restore-XXXXXX";
 	struct reply stamp;
-	int ret;
+	int ret, fd = -1;
+	pid_t remover = mkdtemp(directory) ? start_remover(directory, &fd) : -1;
 
-	if (!mkdtemp(directory))
+	if (remover < 0)
 		return cli_error(r->cli, 1, "cluster restore: %s: %s", directory, strerror(errno));
 	ret = plan_changes(r, directory, &stamp) ?: site_apply(r->cli, &r->notes, &stamp, true);
-	nftw(directory, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
+	close(fd);
+	waitpid(remover, NULL, 0);
 	if (ret || cli_flag(r->cli, OPT_DRY_RUN))
 		return ret;
 	name_next_steps(r);

@@ -13,6 +13,7 @@
 struct recovery {
 	struct cli *cli;
 	bool old_is_off;
+	bool is_own;              /* this cluster has stored the configuration */
 	char directory[PATH_MAX]; /* of the repository */
 	char file[PATH_MAX];      /* of the stored configuration */
 	json_t *stored;           /* owned; that file */
@@ -35,8 +36,7 @@ json_t *recovery_mark(const char *path);
 int recovery_plan(struct recovery *r);
 /* recovery_volumes.c: finds each volume's data. Those without any are taken out of the configuration. */
 int recovery_plan_volumes(struct recovery *r);
-void recovery_note(struct recovery *r, enum site_action action, const char *kind, const char *name,
-		   const char *fmt, ...) __attribute__((format(printf, 5, 6)));
+#define recovery_note(r, ...) site_changes_add(&(r)->notes, __VA_ARGS__)
 /* The newest backup of that guest of the configuration, or NULL. */
 const json_t *recovery_backup(const struct recovery *r, const json_t *guest);
 

@@ -7,26 +7,10 @@
 #include "policy/text.h"
 #include "shelf/catalog.h"
 
-#include <stdarg.h>
 #include <unistd.h>
 
 /* False: the item is taken out of the configuration. */
 typedef bool plan_fn(struct recovery *r, json_t *item);
-
-void recovery_note(struct recovery *r, enum site_action action, const char *kind, const char *name,
-		   const char *fmt, ...)
-{
-	struct site_change *c = vec_add(&r->notes);
-	char text[2048];
-	va_list ap;
-
-	va_start(ap, fmt);
-	vsnprintf(text, sizeof(text), fmt, ap);
-	va_end(ap);
-	*c = (struct site_change){ .action = action, .kind = kind };
-	STRCPY(c->name, name);
-	buf_printf(&c->details, "%s\n", text);
-}
 
 static json_t *stored(const struct recovery *r, const char *key, const char *name)
 {
@@ -257,7 +241,7 @@ static bool plan_guest(struct recovery *r, json_t *guest)
 	if (!whole)
 		recovery_note(r, SITE_DIFFERS, "guest", name,
 			      "it lacks a volume, and is not started");
-	whole = !has_empty_disk(r, guest) && whole;
+	whole = (r->is_own || !has_empty_disk(r, guest)) && whole;
 	if (*cli_str(spec, "kernel"))
 		recovery_note(r, SITE_OTHER, "program", cli_str(spec, "kernel"),
 			      "the host's file that guest %s boots%s%s", name,

@@ -49,10 +49,10 @@ static int refuse_several(struct recovery *r, int root, const json_t *found)
 		cli_error(r->cli, 0, "%s/%s: %s", r->directory, cli_str(one, "file"),
 			  text.len ? text.data : "damaged");
 	}
-	return cli_error(
-		r->cli, EXIT_REFUSED,
-		"cluster restore: several clusters have used %s; choose a file with --from",
-		r->directory);
+	return cli_error(r->cli, EXIT_REFUSED,
+			 "cluster restore: several clusters have used %s; choose a file with "
+			 "--configuration",
+			 r->directory);
 }
 
 static int choose_file(struct recovery *r, int root, const char *own_cluster)
@@ -81,7 +81,7 @@ static int choose_file(struct recovery *r, int root, const char *own_cluster)
 
 static int find_file(struct recovery *r, const char *own_cluster)
 {
-	const char *from = r->cli->options[OPT_FROM], *given = r->cli->args[0];
+	const char *from = r->cli->options[OPT_CONFIGURATION], *given = r->cli->args[0];
 	int root = realpath(given, r->directory) ? open(given, O_DIRECTORY | O_CLOEXEC) : -1,
 	    ret = 0;
 
@@ -148,11 +148,13 @@ int recovery_read(struct recovery *r, const char *own_cluster)
 	if (ret)
 		return ret;
 	if (configuration_read(AT_FDCWD, r->file, &r->stored, &err) < 0)
-		return cli_error(
-			r->cli, 1,
-			"cluster restore: %s; choose an earlier file beside it with --from",
-			err.text);
+		return cli_error(r->cli, 1,
+				 "cluster restore: %s; choose an earlier file beside it with "
+				 "--configuration",
+				 err.text);
 	r->configuration = json_object_get(json_object_get(r->stored, "content"), "configuration");
+	r->is_own =
+		!strcmp(cli_str(json_object_get(r->stored, "content"), "cluster_id"), own_cluster);
 	describe(r->stored, &text);
 	recovery_note(r, SITE_OTHER, "configuration", "", "%s\n%s", text.data, r->file);
 	return json_object_get(r->stored, "sealed") ? unseal(r) : check_unsealed(r);

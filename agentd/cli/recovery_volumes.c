@@ -11,18 +11,23 @@
 #include <errno.h>
 #include <unistd.h>
 
-/* This cluster may have backed up an empty disk of that guest already. An unreadable backup may be anybody's. */
+/* A new cluster may have backed up an empty disk of the lost cluster's guest already. */
+static bool is_from_successor(const struct recovery *r, const json_t *backup)
+{
+	return !r->is_own &&
+	       !strcmp(cli_str(backup, "cluster_id"), cli_str(r->present, "cluster_id"));
+}
+
+/* An unreadable backup may be anybody's. */
 const json_t *recovery_backup(const struct recovery *r, const json_t *guest)
 {
-	const char *uuid = cli_str(json_object_get(guest, "spec"), "uuid"),
-		   *own = cli_str(r->present, "cluster_id");
+	const char *uuid = cli_str(json_object_get(guest, "spec"), "uuid");
 	const json_t *backup;
 	size_t i;
 
 	json_array_foreach(r->view.list, i, backup)
 		if (*catalog_uuid(backup)
-			    ? !strcmp(catalog_uuid(backup), uuid) &&
-				      strcmp(cli_str(backup, "cluster_id"), own) != 0
+			    ? !strcmp(catalog_uuid(backup), uuid) && !is_from_successor(r, backup)
 			    : !strcmp(cli_str(backup, "directory"), cli_str(guest, "name")))
 			return backup;
 	return NULL;
@@ -138,8 +143,7 @@ static bool has_old_mark(const struct recovery *r, const char *mark)
 	if (!fgets(identity, sizeof(identity), f))
 		identity[0] = '\0';
 	fclose(f);
-	return *old && !strncmp(identity, old, strlen(old)) &&
-	       strcmp(old, cli_str(r->present, "cluster_id")) != 0;
+	return *old && !strncmp(identity, old, strlen(old)) && !r->is_own;
 }
 
 /* Two clusters must never use one directory, so a drill cannot have it. */

@@ -66,6 +66,10 @@ typedef VEC(struct site_change) site_changes;
 
 /* Compares with the cluster, and changes nothing. @ret_stamp: what the agent knew. */
 int site_plan(struct cli *cli, const struct site *site, site_changes *ret, struct reply *ret_stamp);
+/* A new change, with one line of details unless @fmt is NULL. Valid until the next one is added. */
+struct site_change *site_changes_add(site_changes *changes, enum site_action action,
+				     const char *kind, const char *name, const char *fmt, ...)
+	__attribute__((format(printf, 5, 6)));
 void site_changes_clear(site_changes *changes);
 
 /* Carries the changes out, and marks those that are done. It stops at the first failure; if it @goes_on, only at that of a pool. */

@@ -96,10 +96,9 @@ static void print_result(struct cli *cli, const struct reply *r, const char *dir
 		json_array_append_new(json_object_get(result, "files"), json_string(path));
 	if (cli_flag(cli, OPT_JSON))
 		cli_print_json(cli, r, result ?: json_null());
-	backup_say(cli, "wrote the site to %s; it holds no data of disks", directory);
+	cli_say(cli, "wrote the site to %s; it holds no data of disks", directory);
 	if (has_secrets(files))
-		backup_say(cli,
-			   "its directory " SITE_SECRETS " may hold passwords; git ignores it");
+		cli_say(cli, "its directory " SITE_SECRETS " may hold passwords; git ignores it");
 }
 
 int site_export(struct cli *cli, const char *directory)

@@ -9,10 +9,10 @@
 #include <stdarg.h>
 #include <stdlib.h>
 
-struct site_change *site_add(struct site_plan *p, enum site_action action, const char *kind,
-			     const char *name, const char *fmt, ...)
+struct site_change *site_changes_add(site_changes *changes, enum site_action action,
+				     const char *kind, const char *name, const char *fmt, ...)
 {
-	struct site_change *c = vec_add(p->changes);
+	struct site_change *c = vec_add(changes);
 	char text[2048];
 	va_list ap;
 

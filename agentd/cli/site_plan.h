@@ -53,10 +53,7 @@ void site_mind_edit(struct site_plan *p, const json_t *guest, const struct guest
 void site_mind_undefine(struct site_plan *p, const json_t *guest);
 void site_mind_resize(struct site_plan *p, const json_t *volume);
 
-/* A new change, with one line of details unless @fmt is NULL. Valid until the next one is added. */
-struct site_change *site_add(struct site_plan *p, enum site_action action, const char *kind,
-			     const char *name, const char *fmt, ...)
-	__attribute__((format(printf, 5, 6)));
+#define site_add(plan, ...) site_changes_add((plan)->changes, __VA_ARGS__)
 /* Appends words to its command, up to NULL. */
 void site_say(struct site_change *c, ...) __attribute__((sentinel));
 /* Appends the statement's arguments from @first on, and those of @options that it has. */

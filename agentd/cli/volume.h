@@ -27,8 +27,6 @@ void volume_state_out(struct buf *out, const json_t *volume);
 /* "web1", or "web1, web2" of one that guests share */
 void volume_guests_out(struct buf *out, const json_t *volume);
 bool volume_is_of(const json_t *volume, const char *guest);
-/* Whether `guest install` gives a cloud-init seed such a name. */
-bool volume_is_seed(const char *name);
 
 /* The place that the arguments NAME [PATH] and the options name. @ret_backend NULL: a folder. 0, or the exit code. */
 int pool_place_in(struct cli *cli, const char **ret_backend, const char **ret_path);

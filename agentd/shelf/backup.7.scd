@@ -139,7 +139,7 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 *--passphrase-file* _FILE_, *--force*
 	The passphrase; a terminal asks for it. If it is lost, *--force* restores without secrets and without authentication.
 
-*--from* _FILE_
+*--configuration* _FILE_
 	Takes an earlier configuration, or chooses among several clusters.
 
 Volumes on a node's own disk come back when the command runs on the node of that name. Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.

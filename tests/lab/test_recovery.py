@@ -4,9 +4,11 @@
 from __future__ import annotations
 
 import json
+import os
 import re
 import shlex
 import shutil
+import signal
 import subprocess
 from pathlib import Path
 
@@ -14,8 +16,8 @@ import pytest
 
 from clusterkit import REFUSED, Cluster, refusal
 from datakit import Disks, bare_guest
-from labkit import wait_for
-from recoverykit import MARKERS, RUNNING, SECRET, await_stored, build_appliance, build_site, is_back, lose_cluster, say
+from labkit import domus, wait_for
+from recoverykit import MARKERS, RUNNING, SECRET, await_stored, build_appliance, build_site, create_repository, is_back, lose_cluster, say
 
 GUIDE = Path(__file__).parents[2] / "docs/recovery.md"
 RESTORE = ("cluster", "restore", "/srv/nas", "--passphrase-file", "/srv/passphrase")
@@ -98,6 +100,56 @@ def test_one_damaged_backup_keeps_no_other_guest_down(own):
     own.ask("backup", "restore", "db", older.name)
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
     assert is_back(own)
+
+
+def test_an_interrupted_restore_leaves_no_secrets(own):
+    build_site(own)
+    lose_cluster(own, ("nas", "passphrase"))
+    n1 = own.node("n1")
+
+    def sites():
+        return n1.exec("find", "/run", "-maxdepth", "1", "-name", "domus-restore-*").stdout
+    with subprocess.Popen(n1.command("domus", *RESTORE, "--old-cluster-is-off"), env=n1.environment(), stdin=subprocess.DEVNULL,
+                          stdout=subprocess.DEVNULL, start_new_session=True) as restore:
+        wait_for(lambda: own.ask("volume", "list"), 60, "the restore creates no volume")
+        os.killpg(restore.pid, signal.SIGKILL)
+    wait_for(lambda: not sites(), 20, "the site with the secrets stays")
+    own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
+    assert is_back(own) and not sites()
+
+
+def test_a_cluster_takes_its_own_earlier_configuration(own):
+    directory = build_site(own)
+    earlier = max(directory.glob(".domus/*/2*.json")).relative_to(directory)
+    own.ask("guest", "destroy", "web")
+    own.ask("guest", "delete", "web", "--disks", "--yes")
+    done = say(own, *RESTORE, "--configuration", f"/srv/nas/{earlier}", "--old-cluster-is-off")
+    assert done.returncode == 0 and is_back(own), done.stdout
+
+
+def test_own_disks_and_further_fence_devices_come_back(own):
+    directory, disks = create_repository(own), Disks(own)
+    disks.create_own_pool()
+    for node in ("n1", "n2"):
+        own.ask("volume", "create", f"own/on-{node}", "1M")
+        disks.write(f"own/on-{node}", f"data of {node}")
+        own.ask("guest", "define", "-", stdin=bare_guest(f"on-{node}", f"own/on-{node}"))
+        own.ask("guest", "start", f"on-{node}")
+        if own.guest(f"on-{node}")["node"] != node:
+            own.ask("guest", "migrate", f"on-{node}", node, "--with-disks")
+        own.ask("backup", "create", f"on-{node}")
+    own.ask("fence", "add", "n3", "2", "fence_lab", f"lab_dir={own.lab.folder}", "port=n3", "faults=no")
+    assert "fence-device n3 2 fence_lab" in export(own, "site")["site"] and say(own, "diff", "/srv/site").stdout == "no difference\n"
+    await_stored(own, directory, lambda stored: any(len(node["devices"]) == 2 for node in stored["nodes"]))
+    lose_cluster(own, ("nas", "passphrase", "site"))
+    for node in own.lab.nodes:
+        (node.folder / "lib/own").mkdir()
+    first = say(own, *RESTORE, "--old-cluster-is-off")
+    assert first.returncode == 1 and "run this command on n2 too" in first.stdout, first.stdout
+    domus(own.node("n2"), *RESTORE, "--old-cluster-is-off", timeout=300)
+    for node in ("n1", "n2"):
+        assert own.wait_guest(f"on-{node}", state="running")["node"] == node and disks.seen_by(f"on-{node}") == [f"data of {node}"]
+    assert say(own, "diff", "/srv/site").stdout == "no difference\n"
 
 
 def type_section(cluster, title):
