@@ -78,6 +78,18 @@ move; one copy is stale for a moment. After a wrong address it stays stale until
 A resynchronisation takes up to 400 MiB/s of the link for each volume. *domus node set n2 drbd_resync_mib=30* limits each copy that n2 receives to 30 MiB/s, at once. Set
 it on both holders if the ring has only this link.
 
+# AFTER THE LOSS OF THE CLUSTER
+
+A new cluster neither uses nor deletes the logical volumes of the old one. *domus cluster restore* names each volume that still has a copy on its node, and leaves it out. Choose the holder where the guest ran last, and import its copy there:
+
+```
+lvchange -ay vg0/drbdLABEL+web1
+dd if=/dev/vg0/drbdLABEL+web1 of=/var/tmp/web1.raw bs=1M
+domus image import /var/tmp/web1.raw fast/web1
+```
+
+Or take the backup, with *domus backup restore*. Then run *cluster restore* again. Remove the old logical volumes with *lvremove* when the guest works.
+
 # LIMITS
 
 A replicated volume is raw, has all its space, and belongs to one guest. Domus refuses to resize, rename, export, adopt or

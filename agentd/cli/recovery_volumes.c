@@ -52,20 +52,28 @@ static bool is_used_by(const json_t *guest, const struct volume_name *v)
 	return volume_find(volumes, v);
 }
 
+static bool is_used(const struct recovery *r, const struct volume_name *v)
+{
+	const json_t *guest;
+	size_t i;
+
+	json_array_foreach(json_object_get(r->configuration, "guests"), i, guest)
+		if (is_used_by(guest, v))
+			return true;
+	return false;
+}
+
 /* Only a guest's newest backup counts. Of clones that share a seed, any will do. */
 static bool plan_from_backup(struct recovery *r, const struct volume_name *v, const char *name,
 			     bool is_needed)
 {
 	const json_t *guest, *damaged = NULL;
-	bool is_used = false;
 	size_t i;
 
 	json_array_foreach(json_object_get(r->configuration, "guests"), i, guest) {
-		bool uses = is_used_by(guest, v);
-		const json_t *backup = uses ? recovery_backup(r, guest) : NULL,
+		const json_t *backup = is_used_by(guest, v) ? recovery_backup(r, guest) : NULL,
 			     *disk = disk_in(backup, v);
 
-		is_used |= uses;
 		if (*cli_str(backup, "problem"))
 			damaged = backup;
 		else if (disk)
@@ -83,7 +91,8 @@ static bool plan_from_backup(struct recovery *r, const struct volume_name *v, co
 			      cli_str(damaged, "id"), cli_str(damaged, "problem"),
 			      cli_str(damaged, "directory"));
 	else
-		recovery_note(r, is_used && is_needed ? SITE_DIFFERS : SITE_OTHER, "volume", name,
+		recovery_note(r, is_needed && is_used(r, v) ? SITE_DIFFERS : SITE_OTHER, "volume",
+			      name,
 			      "it is neither in its pool nor in a guest's newest backup, and is "
 			      "left out");
 	return false;
@@ -115,19 +124,35 @@ static bool is_on_another_node(struct recovery *r, const json_t *volume, const c
 	return true;
 }
 
-/* @found: pool -> the names in it. False: the volume is left out. */
+/* It may be newer than the backup, or stale. Only the operator can tell. */
+static bool has_old_copy(struct recovery *r, const json_t *volume, const json_t *in_pool,
+			 const char *name)
+{
+	struct volume_name v = volume_name_of(volume);
+
+	if (!json_is_false(in_pool))
+		return false;
+	recovery_note(r, is_used(r, &v) ? SITE_DIFFERS : SITE_OTHER, "volume", name,
+		      "its pool still has an old copy, which a replicated pool cannot adopt\n"
+		      "afterwards import that as domus-copies(7) says, or restore the guest's "
+		      "backup; then run this command again");
+	return true;
+}
+
+/* @found: pool -> name -> whether it can be adopted. False: the volume is left out. */
 static bool plan_volume(struct recovery *r, json_t *volume, const json_t *found)
 {
 	struct volume_name v = volume_name_of(volume);
-	const json_t *here = volume_find(r->volumes, &v);
+	const json_t *here = volume_find(r->volumes, &v),
+		     *in_pool = json_object_get(json_object_get(found, v.pool), v.name);
 	struct line name;
 
 	STRCPY(name.text, SAY(v.pool, "/", v.name));
-	if ((here && strcmp(cli_str(here, "state"), "failed") != 0) ||
-	    json_object_get(json_object_get(found, v.pool), v.name))
+	if ((here && strcmp(cli_str(here, "state"), "failed") != 0) || json_is_true(in_pool))
 		return !json_object_set(volume, "adopt", json_true());
 	json_object_del(volume, "base");
-	return !is_on_another_node(r, volume, name.text) &&
+	return !has_old_copy(r, volume, in_pool, name.text) &&
+	       !is_on_another_node(r, volume, name.text) &&
 	       (plan_from_image(r, volume) ||
 		plan_from_backup(r, &v, name.text, !cli_bool(volume, "medium")));
 }
@@ -172,25 +197,33 @@ static void plan_mark(struct recovery *r, const json_t *pool)
 	c->unlinks = mem_strdup(json_string_value(mark));
 }
 
-/* A replicated pool adopts nothing, and a missing directory is an obstacle of the site. */
+/* A missing directory is an obstacle of the site. */
 static void probe(struct recovery *r, const json_t *pool, json_t *found)
 {
 	_cleanup_(reply_clear) struct reply listed = { 0 };
 	const char *backend = cli_str(pool, "backend"), *path = cli_str(pool, "path");
+	bool replicated = !strcmp(backend, "drbd");
 	json_t *names = json_object(), *name;
 	size_t i;
 
 	json_object_set_new(found, cli_str(pool, "name"), names);
-	if (!strcmp(backend, "drbd") ||
-	    (!strcmp(backend, "dir") && access(path, F_OK) < 0 && errno == ENOENT))
+	if (!strcmp(backend, "dir") && access(path, F_OK) < 0 && errno == ENOENT)
 		return;
-	if (!cli_try(r->cli, METHOD_POOL_PROBE, json_copy((json_t *)pool), &listed))
+	if (cli_try(r->cli, METHOD_POOL_PROBE, json_copy((json_t *)pool), &listed)) {
+		json_array_foreach(listed.result, i, name)
+			json_object_set(names, json_string_value(name), json_boolean(!replicated));
+	} else if (replicated) {
+		recovery_note(
+			r, SITE_OTHER, "pool", cli_str(pool, "name"),
+			"this node cannot see whether %s still has copies that are newer than "
+			"the backups; run the command on one of those nodes to see that",
+			path);
+	} else {
 		recovery_note(r, SITE_OBSTACLE, "pool", cli_str(pool, "name"),
 			      "cannot see which volumes %s still has: %s\n"
 			      "connect that storage, or provide an empty one under the same name",
 			      path, listed.error);
-	json_array_foreach(listed.result, i, name)
-		json_object_set(names, json_string_value(name), json_true());
+	}
 }
 
 int recovery_plan_volumes(struct recovery *r)

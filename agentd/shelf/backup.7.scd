@@ -142,7 +142,7 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 *--configuration* _FILE_
 	Takes an earlier configuration, or chooses among several clusters.
 
-Volumes on a node's own disk come back when the command runs on the node of that name. Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
+Volumes on a node's own disk come back when the command runs on the node of that name. A replicated pool adopts nothing; see *domus-copies*(7). Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
 
 # SAVED MEMORY
 

@@ -44,7 +44,7 @@ check-packages:
 
 # Node machines: emulated computers with device-mapper, LVM and watchdogs. Not a part of make check.
 #	make check-vm [K=watchdog]	all of their tests, or those whose names hold a word
-VM_TESTS := tests/lab/vmlab_machines.py tests/lab/vmlab_lvm.py tests/lab/vmlab_reserve.py tests/lab/vmlab_multipath.py tests/lab/vmlab_lockd.py tests/lab/vmlab_cluster.py tests/lab/vmlab_guest.py tests/lab/vmlab_copies.py tests/lab/vmlab_install.py tests/lab/vmlab_guard.py
+VM_TESTS := tests/lab/vmlab_machines.py tests/lab/vmlab_lvm.py tests/lab/vmlab_reserve.py tests/lab/vmlab_multipath.py tests/lab/vmlab_lockd.py tests/lab/vmlab_cluster.py tests/lab/vmlab_guest.py tests/lab/vmlab_copies.py tests/lab/vmlab_recovery.py tests/lab/vmlab_install.py tests/lab/vmlab_guard.py
 VM_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-dm domus-drbd domus-launch domus-keep domus-guardd) $(B)/bin/vmlab-storage $(B)/bin/vmlab-writer \
 	$(B)/guest/vmlinux $(B)/guest/initrd.img $(B)/guest/tally
 PROGRAMS += vmlab-storage
@@ -73,11 +73,11 @@ check-slow:
 	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider $(SIDE_BY_SIDE) \
 		--basetemp=$(abspath $(B))/pytest-slow $(if $K,-k "$K") $(wildcard tests/lab/slow_*.py)
 
-#	make torture-data [STEPS=20000] [SEED=1] [WITHOUT="rule..."]	random commands that must lose no data
+#	make torture-data [STEPS=20000] [SEED=1] [LABS=2] [WITHOUT="rule..."]	random commands that must lose no data
 .PHONY: torture-data
 torture-data:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
-	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture_data.py $(or $(STEPS),20000) $(or $(SEED),1) $(WITHOUT)
+	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture_data.py $(or $(STEPS),20000) $(or $(SEED),1) $(or $(LABS),2) $(WITHOUT)
 
 #	make torture [ROUNDS=200] [SEED=1] [PROFILE=fast|steady]	five guarded nodes under random trouble
 .PHONY: torture

@@ -1,0 +1,115 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Restores into a volume group and a replicated pool, of one guest and of a lost cluster."""
+
+from __future__ import annotations
+
+import json
+import os
+from pathlib import Path
+
+import pytest
+
+import copieskit
+import vmlab_product
+from datakit import bare_guest
+from vmlab import Machine, VmLab
+from vmlab_product import JOIN_S, ORDER_S, domus, start_agent
+
+RESTORE = "/opt/domus cluster restore /run/nas --old-cluster-is-off"
+
+
+@pytest.fixture(params=["lvm", "drbd"])
+def cluster(request, build: Path):
+    """The guests web and db in the pool fast, each with a backup in a repository that n1 sees."""
+    replicated = request.param == "drbd"
+    lab = VmLab(build, programs=tuple(map(Path, os.environ.get("VM_PROGRAMS", "").split())), **(copieskit.MACHINES if replicated else {}))
+    try:
+        machines = (copieskit if replicated else vmlab_product).form(lab.up(2))
+        first = machines[0]
+        first.sh("mkdir /run/nas && /opt/domus repository create nas /run/nas")
+        for name in ("web", "db"):
+            import_disk(first, name, f"{name} in the backup")
+            first.sh(f"echo '{bare_guest(name, f'fast/{name}')}' | /opt/domus guest define -")
+            if replicated:
+                copieskit.wait_good(first, name)
+            domus(first, f"backup create {name}")
+        yield machines, replicated
+    finally:
+        lab.down()
+
+
+def import_disk(machine: Machine, name: str, marker: str) -> None:
+    machine.sh(f"echo {marker} >/run/disk.raw && truncate -s 4M /run/disk.raw")
+    domus(machine, f"image import /run/disk.raw fast/{name}")
+
+
+def logical_volumes(machine: Machine, volume: str) -> list[str]:
+    return [name for name in machine.sh("lvs --noheadings -o name vg0").split() if name.split("+")[-1] == volume]
+
+
+def touch(machine: Machine, name: str, script: str) -> str:
+    """Runs a script in which $disk is the logical volume's extents, past Domus and lvm's activation."""
+    return machine.sh(f"""set -e
+        set -- $(lvs --noheadings -o seg_pe_ranges,seg_size --nosuffix --units s vg0/{name} | tr ':-' '  ')
+        echo "0 $4 linear $1 $((2048 + $2 * 8192))" | dmsetup create probe
+        disk=/dev/mapper/probe
+        {script}
+        dmsetup remove --retry probe""").strip()
+
+
+def read(machine: Machine, name: str) -> str:
+    return touch(machine, name, "dd if=$disk bs=4k count=1 iflag=direct 2>/dev/null | head -n 1")
+
+
+def seen_by(machine: Machine, guest: str, old: list[str]) -> str:
+    """What the guest's disk holds. @old: logical volumes of a former cluster."""
+    volume = domus(machine, f"guest show {guest}")["spec"]["disks"][0]["volume"]
+    [name] = set(logical_volumes(machine, volume)) - set(old)
+    return read(machine, name)
+
+
+def lose_ledger(machines: list[Machine]) -> None:
+    """The hosts are installed anew, and keep their disks."""
+    for machine in machines:
+        machine.sh("pkill -9 domus-agentd; while pgrep domus-agentd; do sleep 0.1; done")
+    for machine in machines:
+        machine.sh("[ ! -e /proc/drbd ] || drbdsetup down all; cd /var/lib/domus && ls | grep -vx corosync | xargs rm -rf")
+        start_agent(machine)
+    for machine in machines:
+        copieskit.succeeds(machine, "/opt/domus status --json | grep -q '\"quorate\": *true'", JOIN_S)
+    copieskit.succeeds(machines[0], "/opt/domus cluster init vm")
+    copieskit.succeeds(machines[1], "/opt/domus cluster join")
+
+
+def test_a_guest_and_then_the_cluster_come_back(cluster) -> None:
+    machines, replicated = cluster
+    first = machines[0]
+    [ruined] = logical_volumes(first, "web")
+    touch(first, ruined, "echo newer | dd of=$disk bs=4k conv=sync oflag=direct 2>/dev/null")
+    result = domus(first, "backup restore web")
+    assert seen_by(first, "web", []) == "web in the backup"
+    assert [read(first, name) for kept in result["replaced"] for name in logical_volumes(first, kept.split("/")[-1])] == ["newer"]
+
+    domus(first, "backup create web")
+    [survivor] = logical_volumes(first, "db")
+    touch(first, survivor, "echo after the backup | dd of=$disk bs=4k conv=sync oflag=direct 2>/dev/null")
+    web = domus(first, "guest show web")["spec"]["disks"][0]["volume"]
+    volumes = len(domus(first, "volume list"))
+    copieskit.succeeds(first, "/opt/domus repository list --json | grep -q '\"complete\": *true'")
+    stored = json.loads(first.sh("cat $(ls /run/nas/.domus/*/2*.json | tail -n 1)"))["content"]["configuration"]
+    assert len(stored["volumes"]) == volumes
+    lose_ledger(machines)
+    for machine in machines:
+        for name in logical_volumes(machine, web):
+            machine.sh(f"lvremove -f vg0/{name}")
+
+    done = first.run(RESTORE, ORDER_S)
+    if replicated:
+        assert done.status == 1 and "still has an old copy" in done.out, done
+        assert read(first, survivor) == "after the backup"
+        first.sh(f"lvchange -ay vg0/{survivor} && dd if=/dev/vg0/{survivor} of=/run/db.raw bs=1M")
+        domus(first, "image import /run/db.raw fast/db")
+        done = first.run(RESTORE, ORDER_S)
+    assert done.status == 0, done
+    old = [survivor] if replicated else []
+    assert (seen_by(first, "web", old), seen_by(first, "db", old)) == ("web in the backup", "after the backup")
