@@ -63,7 +63,7 @@ is not there, creates no volume in it, and looks again every 5 to 10 s. *domus s
 If the directory is empty on purpose, as on a new disk, run *domus pool accept* _POOL_ on that node. If the pool has volumes, it asks first, or needs *--yes*.
 To undo that, stop the guests that use volumes there, move the volumes' files to the share, remove _.domus-pool_ from the directory, and mount the share.
 
-*domus setup* mounts NFS with the option *bg*, so that systemd keeps trying when the server boots after the hosts. It also makes the mount point immutable (*chattr +i*). Do both
+*domus setup* mounts NFS with the option *bg*, so that systemd keeps trying when the server boots after the hosts, and with *x-systemd.before=domus-shares.service*, so that the share stays until the guests have left at a shutdown. It also makes the mount point immutable (*chattr +i*). Do the same
 for a share that you have mounted yourself. A _.domus-pool_ that lies hidden under a mount makes the bare mount point look like a pool: unmount the share once and remove that file.
 
 # POOLS OF THE KIND dir

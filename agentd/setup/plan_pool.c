@@ -71,7 +71,10 @@ static int plan_mount(struct setup *s, struct err *ret_err)
 {
 	const char *export = s->wishes.export, *mount = s->wishes.mount,
 		   *fstab = system_read(FSTAB);
-	const char *line = fmt("%s %s nfs hard,bg,_netdev," FSTAB_MARK " 0 0\n", export, mount);
+	const char *line =
+		fmt("%s %s nfs hard,bg,_netdev,x-systemd.before=domus-shares.service," FSTAB_MARK
+		    " 0 0\n",
+		    export, mount);
 	const char *listed =
 		capture(fmt("^[ \\t]*([^#\\s]\\S*)[ \\t]+\\Q%s\\E/?\\s", mount), fstab);
 	const char *present = *listed ? listed : mounted_at(mount);

@@ -118,7 +118,7 @@ What a script or an operator may notice after an update from an earlier release:
 	No guest is migrated to a node with another accelerator, another CPU vendor or an older QEMU, or without the features of its own *cpu*. Such a guest used to move, and now stays on a drained node. Run *domus plan drain* _NODE_ before maintenance; stop and start the guest, or use *domus guest migrate --force*. Memory that is saved from now on resumes by the same rule.
 
 *An empty directory is not taken for a pool*
-	A node that had the pool before, or whose peers share it, no longer marks an empty directory. Run *domus pool accept* _POOL_ on it after you have replaced its disk. *domus status* has an alarm while a node lacks a pool that it had. For an NFS pool, add *bg* to its line in _/etc/fstab_; see *domus-storage*(7).
+	A node that had the pool before, or whose peers share it, no longer marks an empty directory. Run *domus pool accept* _POOL_ on it after you have replaced its disk. *domus status* has an alarm while a node lacks a pool that it had. For an NFS pool, add *bg,x-systemd.before=domus-shares.service* to its line in _/etc/fstab_; see *domus-storage*(7).
 
 *A DRBD copy waits for an online peer*
 	After a reboot, a copy starts no guest while the other holder is online and DRBD cannot connect. Each holder notes failed disks only after its next reboot.

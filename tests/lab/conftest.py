@@ -86,6 +86,8 @@ def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
     if not report.failed:
         return
     item.stash[FAILED] = True
+    if "story" in getattr(item, "fixturenames", ()):    # an hour may pass until the report at the end
+        print(f"\n{item.nodeid}\n{report.longreprtext}", file=sys.__stderr__, flush=True)
     for lab in own_labs():
         saved = labstate.save(lab, f"{item.nodeid}\n\n{report.longreprtext}\n")
         report.sections.append(("saved lab", labstate.notice(saved)))

@@ -189,6 +189,7 @@ def test_a_host_sends_its_guest_away_before_it_reboots(story):
     owner.reboot()
     story.await_guard()
     assert other.domus("guest show web1")["node"] != owner.name and story.has_run_since(since)
+    assert "Failed unmounting" not in owner.console()
     other.sh(f"domus guest migrate web1 {owner.name}")
     assert story.has_run_since(since)
 
@@ -203,6 +204,7 @@ def test_a_host_boots_before_its_nas(story):
         late.start("systemctl reboot")
         wait_for(lambda: late.boot_id() not in (None, boot), PATIENCE_S, f"{late.name} starts", 1)
         wait_for(lambda: late.run("domus status").status in (0, 1), PATIENCE_S, f"{late.name} waits for the NAS", 2)
+        wait_for(lambda: late.run("systemctl is-active domus-node-shutdown").status == 0, PATIENCE_S, "a shutdown would not move guests", 2)
         assert "not permitted" in late.run("touch /srv/domus/stray").err
     finally:
         nas.send_signal(signal.SIGCONT)
