@@ -164,7 +164,8 @@ static void print_job(struct cli *cli, const json_t *job)
 	show_line(cli, "repository", cli_str(job, "repository"));
 	show_line(cli, "settings", buf_cstr(&words));
 	show_line(cli, "covers", guests.len ? guests.data : "no guest");
-	show_line(cli, "next run", buf_cstr(&next));
+	show_linef(cli, "next run", "%s%s", next.len ? next.data : "-",
+		   next.len ? " (this host's time)" : "");
 	show_line(cli, "next verify", buf_cstr(&verify));
 	if (*cli_str(job, "damaged"))
 		show_line(cli, "found", cli_str(job, "damaged"));

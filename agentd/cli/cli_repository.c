@@ -170,6 +170,24 @@ static enum verdict seen_look(struct follow *f, const struct reply *r, struct bu
 		       : FOLLOW_ON;
 }
 
+static void warn_of_pool(struct cli *cli, const char *path)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	const json_t *pool;
+	size_t i;
+
+	cli_try(cli, METHOD_POOL_LIST, NULL, &r);
+	json_array_foreach(r.result, i, pool) {
+		const char *top = cli_str(pool, "path");
+		size_t len = strlen(top);
+
+		if (*top == '/' && !strncmp(path, top, len) && (!path[len] || path[len] == '/'))
+			cli_error(cli, 0,
+				  "it lies in pool %s, so one failure loses disks and backups",
+				  cli_str(pool, "name"));
+	}
+}
+
 static int report_new(struct cli *cli)
 {
 	_cleanup_(reply_clear) struct reply nodes = { 0 }, r = { 0 };
@@ -194,6 +212,7 @@ static int report_new(struct cli *cli)
 	if (nodes_of(repository, "missing_on").text[0])
 		cli_error(cli, 0, "it is missing on %s; mount the same share there",
 			  nodes_of(repository, "missing_on").text);
+	warn_of_pool(cli, cli->args[1]);
 	if (!cli_bool(repository, "passphrase") && !cli_bool(repository, "read_only"))
 		cli_error(cli, 0,
 			  "it has no passphrase, so it gets no parameters of fence devices and "
@@ -213,8 +232,9 @@ static int run_create(struct cli *cli)
 
 	ret = ret
 		      ?: cli_call(cli, METHOD_REPOSITORY_CREATE,
-				  json_pack("{s:s, s:s, s:b}", "name", cli->args[0], "path",
-					    cli->args[1], "read_only", (int)read_only),
+				  cli_forced(cli, json_pack("{s:s, s:s, s:b}", "name", cli->args[0],
+							    "path", cli->args[1], "read_only",
+							    (int)read_only)),
 				  &created);
 	if (ret == 0 && *passphrase)
 		ret = set_passphrase(cli, passphrase, &keyed);
@@ -344,6 +364,9 @@ static int run_adopt(struct cli *cli)
 	const json_t *repository;
 	int ret = fetch(cli, &r, &repository) ?: list_backups(cli, &listing);
 
+	if (ret == 0 && cli_bool(repository, "read_only") && !cli_flag(cli, OPT_DRY_RUN))
+		return cli_error(cli, EXIT_REFUSED, "repository adopt: %s is read-only",
+				 cli->args[0]);
 	ret = ret
 		      ?: cli_call(cli, METHOD_BACKUP_CLAIMS,
 				  json_pack("{s:s}", "path", cli_str(repository, "path")), &claims);
@@ -364,7 +387,7 @@ const struct cli_verb cli_repository_verbs[] = {
 	{ "list", "", 0, 0, OPT(CURRENT), "all repositories, and the nodes that see them", run_list,
 	  0 },
 	{ "show", "REPOSITORY", 1, 1, OPT(CURRENT), "one repository", run_show, 0 },
-	{ "create", "NAME PATH", 2, 2, OPT(PASSPHRASE_FILE) | OPT(READ_ONLY),
+	{ "create", "NAME PATH", 2, 2, OPT(PASSPHRASE_FILE) | OPT(READ_ONLY) | OPT(FORCE),
 	  "keep backups and the cluster's configuration in a directory that all nodes mount",
 	  run_create, 0 },
 	{ "passphrase", "REPOSITORY", 1, 1, OPT(PASSPHRASE_FILE),

@@ -11,17 +11,34 @@
 #define PASSPHRASE_MIN 12
 #define FILE_MAX       (64 << 10)
 
+/* Nobody sees blanks at its ends, and so no copy on paper has them. */
+static void trim(char *text)
+{
+	static const char *const blanks[] = { " ", "\t", "\r", "\xc2\xa0" };
+
+	for (size_t i = 0; i < ARRAY_SIZE(blanks);) {
+		size_t len = strlen(text), n = strlen(blanks[i]);
+
+		if (!strncmp(text, blanks[i], n))
+			memmove(text, text + n, len - n + 1);
+		else if (len >= n && !strcmp(text + len - n, blanks[i]))
+			text[len - n] = '\0';
+		i = strlen(text) < len ? 0 : i + 1;
+	}
+}
+
 static int read_file(struct cli *cli, const char *path, char ret[static PASSPHRASE_MAX])
 {
 	_cleanup_(buf_free) struct buf text = { 0 };
 	int rc = cli_read_file(cli, path, FILE_MAX, &text);
 	size_t len = strcspn(buf_cstr(&text), "\n");
 
-	if (rc == 0 && (!len || len >= PASSPHRASE_MAX))
+	snprintf(ret, PASSPHRASE_MAX, "%.*s", (int)len, buf_cstr(&text));
+	trim(ret);
+	if (rc == 0 && (!*ret || len >= PASSPHRASE_MAX))
 		return cli_error(cli, EXIT_USAGE,
 				 "%s: its first line is %s; write the passphrase alone into it",
-				 path, len ? "too long" : "empty");
-	snprintf(ret, PASSPHRASE_MAX, "%.*s", (int)len, buf_cstr(&text));
+				 path, *ret ? "too long" : "empty");
 	return rc;
 }
 
@@ -33,6 +50,7 @@ static int ask(struct cli *cli, bool is_new, char ret[static PASSPHRASE_MAX])
 			   ?: "");
 	if (is_new && *ret && strcmp(ret, getpass("Repeat it: ") ?: "") != 0)
 		return cli_error(cli, EXIT_USAGE, "the two passphrases differ");
+	trim(ret);
 	return 0;
 }
 

@@ -42,15 +42,30 @@ void api_await_repository(struct call *call, int started, const struct err *err)
 	call_wait(call, (int64_t)call->params.timeout_ms ?: PROTO_ORDER_MS, late);
 }
 
+/* The repository whose mark the directory must have, or NULL. */
+static const struct repository *known(struct api *api, const struct params *p)
+{
+	return p->force ? NULL : repository_named(engine_model(api->engine), p->name);
+}
+
 static void marked(void *ctx, const struct err *err, const char *text)
 {
 	json_auto_t *result = json_loads(text, 0, NULL);
 	struct call *call = ctx;
 	struct api *api = call_ctx(call);
 	struct command c = api_command(api, call, CMD_REPOSITORY_SET);
+	const struct repository *r = known(api, &call->params);
+	int rc = id_parse(json_string_value(json_object_get(result, "id")) ?: "", &c.incarnation);
 
 	call->abandon = NULL;
-	if (id_parse(json_string_value(json_object_get(result, "id")) ?: "", &c.incarnation) < 0) {
+	if (r && (rc < 0 || !id_equal(&r->id, &c.incarnation))) {
+		call_fail(call, REPLY_REFUSED,
+			  "this node does not find repository %s in %s; mount the share, or add "
+			  "--force if its storage was replaced for all nodes",
+			  r->name, r->path);
+		return;
+	}
+	if (rc < 0) {
 		call_fail(call, REPLY_FAILED, "%s", err->text);
 		return;
 	}
@@ -84,11 +99,13 @@ void api_repository_create(void *ctx, struct call *call)
 	struct err err = { 0 };
 
 	check_new(api, &call->params, &err);
-	api_await_repository(call,
-			     err.code
-				     ?: service_mark(api->repositories, call->params.path,
-						     call->params.read_only, marked, call, &err),
-			     &err);
+	api_await_repository(
+		call,
+		err.code
+			?: service_mark(api->repositories, call->params.path,
+					call->params.read_only || known(api, &call->params), marked,
+					call, &err),
+		&err);
 }
 
 void api_repository_delete(void *ctx, struct call *call)

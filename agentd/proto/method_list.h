@@ -381,8 +381,8 @@ METHOD(REPOSITORY_LIST, repository_list, "repository.list", READ,
        "configuration:{time_us, complete, problem}}]")
 METHOD(REPOSITORY_CREATE, repository_create, "repository.create", ROOT,
        "the node that is asked marks the directory, or takes the mark that it has. For an existing "
-       "repository it sets read_only",
-       NEEDS(NAME, name), NEEDS(TEXT, path), MAY(BOOL, read_only))
+       "repository it sets read_only; force: it takes a new mark",
+       NEEDS(NAME, name), NEEDS(TEXT, path), MAY(BOOL, read_only), MAY(BOOL, force))
 METHOD(REPOSITORY_DELETE, repository_delete, "repository.delete", ROOT,
        "forgets it; the directory stays as it is", NEEDS(NAME, name))
 METHOD(REPOSITORY_SET_KEY, repository_set_key, "repository.set-key", ROOT,

@@ -131,6 +131,7 @@ def test_a_node_without_the_share(cluster, nas):
         wait_for(lambda: cluster.ask("repository", "show", "nas")["missing_on"] == ["n3"], 60, "n3 does not miss it", 0.2)
         assert any("repository nas is missing on n3" in alarm for alarm in cluster.ask("status")["alarms"])
         cluster.settle()
+        assert "mount the share" in refusal(lambda: domus(n3, "repository", "create", "nas", "/srv/nas")).text
         [backup] = domus(n3, "backup", "list", "far")
         domus(n3, "backup", "verify", "far")
         domus(n3, "backup", "restore", "far")
@@ -143,6 +144,19 @@ def test_a_node_without_the_share(cluster, nas):
         cluster.wait_event(f"deleted far/{backup['id']}", mark)
     finally:
         n3.exec("umount", "-n", "-l", "/srv/nas")
+
+
+def test_new_storage_for_a_repository_needs_force(cluster, nas):
+    directory = cluster.lab.folder / "srv/domus/inside"
+    directory.mkdir()
+    assert "lies in pool default" in say(cluster, "repository", "create", "inside", "/srv/domus/inside").stderr
+    try:
+        (directory / ".domus-repository").unlink()
+        assert "--force" in refusal(lambda: cluster.ask("repository", "create", "inside", "/srv/domus/inside")).text
+        assert not (directory / ".domus-repository").exists()
+        assert cluster.ask("repository", "create", "inside", "/srv/domus/inside", "--force")["seen_by"] == ["n1", "n2", "n3"]
+    finally:
+        cluster.ask("repository", "delete", "inside")
 
 
 def test_a_hung_share_stalls_no_agent(cluster, nas):
