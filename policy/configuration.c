@@ -51,18 +51,6 @@ static uint64_t template_index(const struct model *m, const struct volume *v)
 	return 0;
 }
 
-/* The node on whose own disk it lies, or NULL. */
-static const char *only_holder(const struct model *m, const struct volume *v)
-{
-	struct map_iter it = { 0 };
-	const struct node *n;
-
-	while (!copies_pool(m, v) && (n = map_next(m->nodes, &it)))
-		if (sites_only_on(m, v, n->id))
-			return n->name;
-	return NULL;
-}
-
 static void volume_json(const struct model *m, const struct volume *v, struct jsonw *j)
 {
 	jsonw_object(j);
@@ -73,7 +61,7 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 			     SAY(v->pool, "@", v->name, "@", NUM(template_index(m, v)), ".qcow2"));
 	jsonw_kv_bool(j, "medium", v->medium);
 	jsonw_kv_str(j, "name", v->name);
-	jsonw_kv_str(j, "only_on", only_holder(m, v));
+	jsonw_kv_str(j, "only_on", sites_only_holder(m, v));
 	jsonw_kv_str(j, "pool", v->pool);
 	jsonw_kv_bool(j, "shared", v->shared != 0);
 	jsonw_kv_u64(j, "size", v->size);
@@ -232,6 +220,7 @@ static void backups_json(const struct model *m, struct jsonw *j)
 		char id[ID_TEXT_SIZE];
 
 		jsonw_object(j);
+		jsonw_kv_i64(j, "adopted_us", r->adopted_us);
 		jsonw_kv_str(j, "id", id_text(&r->id, id));
 		jsonw_kv_str(j, "name", r->name);
 		jsonw_kv_str(j, "path", r->path);

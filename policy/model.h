@@ -409,6 +409,7 @@ struct volume {
 	uint64_t size;			/* bytes */
 	uint64_t created;		/* the ledger index of that; 0 before level 9 */
 	bool created_empty;		/* and not as a copy of anything; since level 9 */
+	char made_from[24];		/* "volume", "image", or a backup's id; "" if it was empty or adopted; since level 9 */
 	enum volume_state state;
 	/* of a FAILED one: what lies under its name is not its own, and stays when it is deleted; since level 5 */
 	bool foreign;

@@ -465,6 +465,7 @@ static const struct field volume_rows[] = {
 	ROW(150, BOOL, volume, foreign, .since = 5),
 	TEXT(101, volume, format),
 	ROW(231, U32, volume, holders, .since = 6),
+	TEXT(52, volume, made_from, .since = 9),
 	ROW(220, BOOL, volume, medium, .since = 6),
 	ROW(232, BOOL, volume, memory, .since = 6),
 	TEXT(2, volume, name, ALWAYS),

@@ -101,6 +101,19 @@ const struct volume *sites_out_of_reach(const struct model *m, const struct gues
 	return NULL;
 }
 
+const char *sites_only_holder(const struct model *m, const struct volume *v)
+{
+	const struct pool *p = model_pool(m, v->pool);
+	const struct pool_sight *s;
+
+	if (!p || p->holders.first)
+		return NULL;
+	vec_each(s, &p->sights)
+		if (s->site == v->site && model_node(m, s->node))
+			return sites_only_on(m, v, s->node) ? model_node_name(m, s->node) : NULL;
+	return NULL;
+}
+
 uint32_t sites_finder(const struct model *m, const struct volume *v)
 {
 	const struct pool *p = model_pool(m, v->pool);

@@ -306,6 +306,8 @@ int volume_run_show(struct cli *cli)
 		show_linef(cli, "format", "%s%s%s", cli_str(volume, "format"), cli_bool(volume, "sparse") ? ", sparse" : "",
 			   cli_bool(volume, "read_only") ? ", an ISO that guests only read" : cli_bool(volume, "shared") ? ", for several guests at a time" : "");
 		show_line(cli, "state", buf_cstr(&state));
+		if (*cli_str(volume, "only_on"))
+			show_line(cli, "only on", cli_str(volume, "only_on"));
 		show_line(cli, "access", buf_cstr(&access));
 		volume_guests_out(&guests, volume);
 		show_line(cli, "guest", buf_cstr(&guests));

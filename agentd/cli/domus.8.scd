@@ -91,7 +91,7 @@ Options may stand anywhere after the noun.
 	over restarts too, until somebody says *cluster join* on it. Returns when it is out; an order that
 	was given goes on if the node that carries it out is lost. If the node has the only copy of a volume, it needs *--force*, as do *node remove* and *node replace*.
 
-*cluster restore* _DIRECTORY_ [*--passphrase-file* _FILE_] [*--old-cluster-is-off*] [*--from* _FILE_] [*--force*] [*--dry-run*]
+*cluster restore* _DIRECTORY_ [*--passphrase-file* _FILE_] [*--old-cluster-is-off*] [*--configuration* _FILE_] [*--force*] [*--dry-run*]
 	Brings a lost cluster back from its repository, on new hosts. See *domus-backup*(7).
 
 *cluster update* [_NODE_...] [*--dry-run*] [*--only-domus*] [*--reboot* _WHEN_] [*--no-wait*] [*--follow*] [*--cancel*]
@@ -622,8 +622,8 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 
 *domus-backup*(7) explains these.
 
-*repository create* _NAME_ _PATH_ [*--passphrase-file* _FILE_] [*--read-only*]
-	Keeps backups and the cluster's configuration in a directory that the nodes mount. Run it again to change *--read-only*.
+*repository create* _NAME_ _PATH_ [*--passphrase-file* _FILE_] [*--read-only*] [*--force*]
+	Keeps backups and the cluster's configuration in a directory that the nodes mount. Run it again to change *--read-only*, or with *--force* after its storage was replaced.
 
 *repository list*, *repository show* _REPOSITORY_, *repository check* _REPOSITORY_ [*--full*]
 	The nodes that see it, and the state of its configuration. *check* exits with 1 for a missing mount or a damaged backup.

@@ -122,7 +122,7 @@ static json_t *fetch_staying(struct cli *cli, const char *node)
 	return json_incref(json_object_get(r.result, "only_here"));
 }
 
-static void name_staying(struct cli *cli, const char *node)
+void show_staying(struct cli *cli, const char *node)
 {
 	json_auto_t *volumes = fetch_staying(cli, node);
 	const json_t *v;
@@ -154,7 +154,7 @@ static int empty(struct cli *cli, const char *node, enum method method, json_t *
 		reply_clear(&r);
 		ret = follow(&f, &r);
 		if (method == METHOD_NODE_DRAIN)
-			name_staying(cli, node);
+			show_staying(cli, node);
 	}
 	if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s %s\n", node, wait ? outcome(&r, node, done) : ordered);

@@ -37,9 +37,12 @@ int show_gone(struct cli *cli, enum method method, json_t *params, const char *n
 			    .failed_code = 1,
 			    .ctx = (void *)node };
 	struct reply r;
-	int ret = cli_call(cli, method, params, &r);
 	bool wait = !cli_flag(cli, OPT_NO_WAIT);
+	int ret;
 
+	if (cli_flag(cli, OPT_FORCE))
+		show_staying(cli, node);
+	ret = cli_call(cli, method, params, &r);
 	if (ret == 0 && wait) {
 		reply_clear(&r);
 		ret = follow(&f, &r);

@@ -192,11 +192,12 @@ static int restore(struct recovery *r)
 	waitpid(remover, NULL, 0);
 	if (ret || cli_flag(r->cli, OPT_DRY_RUN))
 		return ret;
+	if (count_left_out(&r->notes))
+		return cli_error(r->cli, 1,
+				 "cluster restore: what is marked with * is not restored%s",
+				 r->old_is_off ? "" : "; no guest is started in a drill");
 	name_next_steps(r);
-	return count_left_out(&r->notes)
-		       ? cli_error(r->cli, 1,
-				   "cluster restore: what is marked with * is not restored")
-		       : 0;
+	return 0;
 }
 
 int cluster_restore(struct cli *cli)

@@ -171,26 +171,48 @@ static bool has_origin(const struct recovery *r, const json_t *origin)
 	return false;
 }
 
-/* A volume that an apply on the new cluster has created. */
-static bool has_empty_disk(struct recovery *r, const json_t *guest)
+/* How a volume that an apply or a drill has made differs from the newest backup; "": it does not. */
+static struct line why_not_restored(const json_t *volume, const json_t *backup)
+{
+	const char *from = cli_str(volume, "made_from");
+	struct line why = { 0 };
+
+	if (cli_bool(volume, "created_empty"))
+		STRCPY(why.text, "was created empty in this cluster");
+	else if (!strcmp(from, "volume"))
+		STRCPY(why.text, "is a clone that this cluster has made");
+	else if (*from && strcmp(from, "image") != 0 && strcmp(from, cli_str(backup, "id")) < 0 &&
+		 !*cli_str(backup, "problem"))
+		STRCPY(why.text, SAY("is from the older backup ", from));
+	return why;
+}
+
+/* An image may be the operator's own rescue of the data, so it is only named. */
+static bool has_other_data(struct recovery *r, const json_t *guest)
 {
 	const json_t *backup = recovery_backup(r, guest), *disk;
+	const char *name = cli_str(guest, "name");
 	size_t i;
 
 	json_array_foreach(json_object_get(backup, "disks"), i, disk) {
 		struct volume_name v = { 0 };
+		const json_t *volume;
+		struct line why;
 
 		STRCPY(v.pool, cli_str(disk, "pool"));
 		STRCPY(v.name, cli_str(disk, "volume"));
-		if (!cli_bool(volume_find(r->volumes, &v), "created_empty"))
+		volume = cli_bool(disk, "medium") ? NULL : volume_find(r->volumes, &v);
+		why = why_not_restored(volume, backup);
+		if (!why.text[0] && strcmp(cli_str(volume, "made_from"), "image") != 0)
 			continue;
-		recovery_note(
-			r, SITE_DIFFERS, "guest", cli_str(guest, "name"),
-			"its disk %s/%s was created empty in this cluster, and stays\n"
-			"for its old data, stop it and run `domus backup restore %s %s --in %s`",
-			v.pool, v.name, cli_str(guest, "name"), cli_str(backup, "id"),
-			cli_str(backup, "place"));
-		return true;
+		recovery_note(r, why.text[0] ? SITE_DIFFERS : SITE_OTHER, "guest", name,
+			      "its disk %s/%s %s, and stays\n"
+			      "for the old cluster's newest data, stop the guest and run `domus "
+			      "backup restore %s %s --in %s`",
+			      v.pool, v.name, why.text[0] ? why.text : "was imported from an image",
+			      name, cli_str(backup, "id"), cli_str(backup, "place"));
+		if (why.text[0])
+			return true;
 	}
 	return false;
 }
@@ -241,7 +263,7 @@ static bool plan_guest(struct recovery *r, json_t *guest)
 	if (!whole)
 		recovery_note(r, SITE_DIFFERS, "guest", name,
 			      "it lacks a volume, and is not started");
-	whole = (r->is_own || !has_empty_disk(r, guest)) && whole;
+	whole = (r->is_own || !has_other_data(r, guest)) && whole;
 	if (*cli_str(spec, "kernel"))
 		recovery_note(r, SITE_OTHER, "program", cli_str(spec, "kernel"),
 			      "the host's file that guest %s boots%s%s", name,

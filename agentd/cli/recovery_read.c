@@ -50,9 +50,47 @@ static int refuse_several(struct recovery *r, int root, const json_t *found)
 			  text.len ? text.data : "damaged");
 	}
 	return cli_error(r->cli, EXIT_REFUSED,
-			 "cluster restore: several clusters have used %s; choose a file with "
+			 "cluster restore: several clusters have used %s; choose a file, usually "
+			 "the newest, with "
 			 "--configuration",
 			 r->directory);
+}
+
+/* When a cluster last adopted the backups of this repository, as far as @file knows; 0: never. */
+static json_int_t adopted_us(const json_t *file, const json_t *mark)
+{
+	const json_t *configuration =
+		json_object_get(json_object_get(file, "content"), "configuration");
+
+	return cli_int(cli_member(json_object_get(configuration, "repositories"), "id",
+				  json_string_value(mark) ?: ""),
+		       "adopted_us");
+}
+
+/* Adopting a cluster's backups was the operator's word that it is gone. */
+static void drop_adopted(const struct recovery *r, int root, json_t *found)
+{
+	json_auto_t *mark = recovery_mark(r->directory);
+	json_int_t last = 0;
+	json_t *one;
+	size_t i;
+
+	json_array_foreach(found, i, one) {
+		json_auto_t *file = NULL;
+
+		if (configuration_read(root, cli_str(one, "file"), &file, NULL) < 0)
+			continue;
+		json_object_set(one, "time_us",
+				json_object_get(json_object_get(file, "content"), "time_us"));
+		if (adopted_us(file, mark) > last)
+			last = adopted_us(file, mark);
+	}
+	for (i = json_array_size(found); i-- > 0;) {
+		json_int_t time_us = cli_int(json_array_get(found, i), "time_us");
+
+		if (time_us && time_us < last && json_array_size(found) > 1)
+			json_array_remove(found, i);
+	}
 }
 
 static int choose_file(struct recovery *r, int root, const char *own_cluster)
@@ -63,6 +101,8 @@ static int choose_file(struct recovery *r, int root, const char *own_cluster)
 	for (size_t i = all; i-- > 0;)
 		if (!strcmp(cli_str(json_array_get(found, i), "cluster_id"), own_cluster))
 			json_array_remove(found, i);
+	if (json_array_size(found) > 1)
+		drop_adopted(r, root, found);
 	if (json_array_size(found) > 1)
 		return refuse_several(r, root, found);
 	if (!json_array_size(found))

@@ -76,18 +76,35 @@ static const char *why_name_stays(const struct restore *r, const struct restore_
 	return json_object_get(holder, "copies") ? "a replicated volume cannot be renamed" : NULL;
 }
 
+static void name_leftover(struct restore *r, const struct volume_name *v)
+{
+	struct volume_name left = *v;
+	const json_t *volume;
+
+	snprintf(left.name, sizeof(left.name), "%.40s-restoring", v->name);
+	volume = find(r, &left);
+	if (*cli_str(volume, "made_from") && !*cli_str(volume, "guest"))
+		restore_note(r,
+			     "%s/%s stays; it is from a restore that is under way or was "
+			     "interrupted",
+			     left.pool, left.name);
+}
+
 static void plan_swap(struct restore *r, struct restore_disk *d)
 {
 	const struct volume_name *v = &d->target;
 	const json_t *old = find(r, v);
 	bool snapshots = json_array_size(json_object_get(old, "snapshots"));
 
+	name_leftover(r, v);
 	d->made = free_name(r, v->pool, v->name, "restoring");
 	if (cli_bool(old, "out_of_reach")) {
 		restore_note(r,
-			     "%s/%s is replaced; its present data is on a node that is not online, "
-			     "and stays there, but is no volume any more",
-			     v->pool, v->name);
+			     "%s/%s is replaced; its present data is on %s, which is not online; "
+			     "the file stays there, and `domus pool check %s` there names it",
+			     v->pool, v->name,
+			     *cli_str(old, "only_on") ? cli_str(old, "only_on") : "a node",
+			     v->pool);
 	} else {
 		d->kept = free_name(r, v->pool, v->name, "replaced");
 		restore_note(r, "%s/%s is replaced; its present data%s kept as %s/%s", v->pool,

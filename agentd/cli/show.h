@@ -23,6 +23,8 @@ void show_node_state(struct buf *out, const json_t *node);
  */
 int show_gone(struct cli *cli, enum method method, json_t *params, const char *node,
 	      const char *done);
+/* Names, on stderr, the volumes that no node but @node reaches. */
+void show_staying(struct cli *cli, const char *node);
 /* "not in use", "private (n1)", "shared (n1 -> n2)" */
 void show_access(struct buf *out, const json_t *volume);
 

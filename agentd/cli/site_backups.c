@@ -64,6 +64,8 @@ static void compare_repository(struct site_plan *p, struct statement *s, json_t 
 		site_say(c, "repository", "passphrase", name, NULL);
 		pass_passphrase(c, passphrase);
 	}
+	if (!read_only && cli_bool(repository, "read_only"))
+		site_mind_drill(p, repository);
 	if (read_only != cli_bool(repository, "read_only")) {
 		c = site_add(p, SITE_CHANGE, s->kind, name, "%s",
 			     read_only ? "writable -> read-only" : "read-only -> writable");

@@ -7,6 +7,7 @@
 
 #include "policy/repository.h"
 #include "policy/text.h"
+#include "shelf/catalog.h"
 
 #include <unistd.h>
 
@@ -79,26 +80,77 @@ static bool has_configuration(const json_t *backup)
 	       access(json_string_value(directory), F_OK) == 0;
 }
 
-static void refuse_empty(struct site_plan *p, const char *guest, const struct spec_disk *d,
-			 const json_t *backup)
+static void advise_cluster_restore(struct buf *out, const char *place)
+{
+	buf_printf(out,
+		   "to bring the whole cluster back, run `domus cluster restore %s`\n"
+		   "add --passphrase-file FILE if it has a passphrase, and --old-cluster-is-off "
+		   "once all old hosts are off\n",
+		   place);
+}
+
+static void refuse_new_disk(struct site_plan *p, const char *guest, const struct spec_disk *d,
+			    const json_t *backup)
 {
 	const char *place = cli_str(backup, "place");
-	struct buf *out = &site_add(p, SITE_OBSTACLE, "guest", guest,
-				    "its disk %s/%s would be empty, but %s has its backup %s",
-				    d->pool, d->volume, place, cli_str(backup, "id"))
-				   ->details;
+	bool empty = cli_bool(site_volume(p, d), "created_empty");
+	struct buf *out =
+		&site_add(p, SITE_OBSTACLE, "guest", guest,
+			  "its disk %s/%s would be %s, but %s has its backup %s", d->pool,
+			  d->volume, empty ? "empty" : "a new copy", place, cli_str(backup, "id"))
+			 ->details;
 
 	if (has_configuration(backup))
-		buf_printf(out, "to bring the whole cluster back, run `domus cluster restore %s`\n",
-			   place);
+		advise_cluster_restore(out, place);
 	else
 		buf_printf(out, "to bring it back, %srun `domus backup restore %s --in %s`\n",
 			   cli_str(cli_member(p->pools, "name", d->pool), "path")[0]
 				   ? ""
 				   : "create the pool with `domus pool create`, and ",
 			   guest, place);
-	buf_printf(out, "for an empty disk, run `domus volume create %s/%s SIZE` first\n", d->pool,
-		   d->volume);
+	if (empty)
+		buf_printf(out, "for an empty disk, run `domus volume create %s/%s SIZE` first\n",
+			   d->pool, d->volume);
+	else
+		buf_printf(out, "for a new guest, take the uuid out of %s.json\n", guest);
+}
+
+/* The newest backup of this very guest, whatever it was called. */
+static const json_t *find_own_backup(struct site_plan *p, const struct guest_spec *spec)
+{
+	const json_t *backup, *newest = NULL;
+	char uuid[ID_TEXT_SIZE];
+	size_t i;
+
+	id_text(&spec->uuid, uuid);
+	json_array_foreach(known_backups(p), i, backup)
+		if (!strcmp(catalog_uuid(backup), uuid) &&
+		    strcmp(cli_str(backup, "id"), cli_str(newest, "id")) > 0)
+			newest = backup;
+	return newest;
+}
+
+/* A drill keeps the repository read-only, and the site would start its guests beside the real ones. */
+void site_mind_drill(struct site_plan *p, const json_t *repository)
+{
+	const char *name = cli_str(repository, "name"), *path = cli_str(repository, "path");
+	const json_t *backup;
+	struct buf *out;
+	size_t i;
+
+	json_array_foreach(p->site->restores ? NULL : known_backups(p), i, backup) {
+		if (!repository_same_path(cli_str(backup, "place"), path) ||
+		    !has_configuration(backup))
+			continue;
+		out = &site_add(p, SITE_OBSTACLE, "repository", name,
+				"it is read-only and belongs to another cluster, which may still "
+				"run")
+			       ->details;
+		advise_cluster_restore(out, path);
+		buf_printf(out, "to only make it writable, run `domus repository create %s %s`\n",
+			   name, path);
+		return;
+	}
 }
 
 static bool will_be_empty(const json_t *volume)
@@ -117,8 +169,11 @@ void site_mind_new_guest(struct site_plan *p, const struct guest_spec *spec)
 		const json_t *volume = site_volume(p, d);
 
 		backup = will_be_empty(volume) ? find_backup(p, spec->name, NULL) : NULL;
+		if (!backup && cli_bool(volume, "planned") && !cli_bool(volume, "shared") &&
+		    !d->readonly && !p->site->restores)
+			backup = find_own_backup(p, spec);
 		if (backup) {
-			refuse_empty(p, spec->name, d, backup);
+			refuse_new_disk(p, spec->name, d, backup);
 			return;
 		}
 		is_fresh |= cli_bool(volume, "planned") || cli_int(volume, "templates");
@@ -204,7 +259,7 @@ void site_mind_edit(struct site_plan *p, const json_t *guest, const struct guest
 			continue;
 		backup = will_be_empty(volume) ? find_backup(p, now->name, d->volume) : NULL;
 		if (backup)
-			refuse_empty(p, now->name, d, backup);
+			refuse_new_disk(p, now->name, d, backup);
 	}
 }
 

@@ -85,7 +85,7 @@ static void strange_json(const struct model *m, const char *pool, const struct f
 		/* One of a volume's name that is not the volume is told with its ending. */
 		if (!v)
 			jsonw_str(j, found->name);
-		else if (strcmp(found->format, v->format) != 0)
+		else if (strcmp(found->format, v->format) != 0 || (lies_elsewhere(m, v, f->node) && v->spare.node != f->node))
 			jsonw_str(j, SAY(found->name, found->format[0] ? ".qcow2" : ".raw"));
 	}
 	jsonw_array_end(j);

@@ -374,6 +374,7 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 {
 	volume_users users = model_volume_users(m, v->pool, v->name);
 	const struct guest *g = volume_user(&users);
+	const char *holder = sites_only_holder(m, v);
 
 	jsonw_object(j);
 	jsonw_kv_str(j, "access", volume_access_text(volume_access_by(&users, v->shared != 0)));
@@ -387,6 +388,10 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 	jsonw_kv_str(j, "format", v->format[0] ? v->format : "raw");
 	jsonw_kv_str(j, "guest", g ? g->name : NULL);
 	users_json(m, v, &users, j);
+	if (v->made_from[0])
+		jsonw_kv_str(j, "made_from", v->made_from);
+	if (holder)
+		jsonw_kv_str(j, "only_on", holder);
 	if (v->medium)
 		jsonw_kv_bool(j, "read_only", true);
 	jsonw_kv_u64(j, "per_cent", v->per_cent);

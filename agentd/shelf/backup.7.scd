@@ -24,7 +24,7 @@ A repository is a directory that the nodes mount under one path. *repository cre
 
 Root may also give a path. It need not be a repository. With *--in* _PATH_ the command reads the directory itself, and needs no majority. For *--to* _PATH_ name a directory below the mount point, so that a missing mount is a failure.
 
-*repository check* looks for missing mounts, and for backups that lack a file or that a verification has found damaged. With *--full* it reads all backups. *repository delete* only forgets the repository. If its storage is replaced, run *repository create* again.
+*repository check* looks for missing mounts, and for backups that lack a file or that a verification has found damaged. With *--full* it reads all backups. *repository delete* only forgets the repository. If its storage is replaced, run *repository create* again with *--force*.
 
 ## Whose backups they are
 
@@ -123,13 +123,14 @@ Run them as root on a node that sees the repository and has the package guestfis
 
 Each repository gets the cluster's configuration a few seconds after each change: pools, volumes, guests, templates with their disks, facts, rules, jobs, alerts and fence devices. It keeps the ten newest, and the last of each of 30 earlier days.
 
-The repository's passphrase encrypts the parameters of fence devices and alerts, and authenticates the configuration. Without one these parameters are not stored. It does not encrypt or authenticate the backups of guests. Set it with *repository create* or *repository passphrase*, and keep it outside the cluster.
+The repository's passphrase encrypts the parameters of fence devices and alerts, and authenticates the configuration. Without one these parameters are not stored. It does not encrypt or authenticate the backups of guests. Set it with *repository create* or *repository passphrase*, and keep it outside the cluster. Blanks at its ends do not count.
 
 *cluster restore* _DIRECTORY_ runs as root on a new cluster whose hosts mount the repository and the pools. It shows a plan with the marks of *domus-site*(5), which names every program in the configuration, and asks on a terminal.
 
 - A volume that still lies in its pool is adopted as it is. The others come from their guests' newest backups, or are left out. No volume is created empty.
 - A guest that lacks a volume is defined without it, and is not started. The exit status is 1 then.
 - Guests, volumes, alerts and fence devices that this cluster has already stay as they are. Rules and facts are set.
+- A guest is not started if this cluster has given it an empty disk, a clone, or an older backup than the newest. The plan names the restore that corrects it.
 - Facts and fence devices go to the nodes of the same names.
 - A failure does not stop the other steps. Run the command again to go on.
 
@@ -140,7 +141,7 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 	The passphrase; a terminal asks for it. If it is lost, *--force* restores without secrets and without authentication.
 
 *--configuration* _FILE_
-	Takes an earlier configuration, or chooses among several clusters.
+	Takes an earlier configuration, or chooses among several clusters. A cluster whose backups another one has adopted no longer counts.
 
 Volumes on a node's own disk come back when the command runs on the node of that name. A replicated pool adopts nothing; see *domus-copies*(7). Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
 

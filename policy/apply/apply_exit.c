@@ -67,9 +67,10 @@ static int check_volumes(const struct model *m, const struct node *n, const stru
 			names_add(&names, SAY(v->pool, "/", v->name));
 	if (!names.n)
 		return 0;
-	return err_set(ret_err, -EBUSY,
-		       "%s has the only copy of %s; move it with `domus node drain %s --with-disks`, or back it up and add --force",
-		       n->name, names_line(&names).text, n->name);
+	return err_set(ret_err, -EBUSY, "%s has the only copy of %s; %s, or give it up with --force", n->name,
+		       names_line(&names).text,
+		       node_online(n) ? "move it with `domus node drain --with-disks` or `domus volume clone`"
+				      : "bring the node back and move it");
 }
 
 static bool stays(const struct node *n, const struct node *leaver)

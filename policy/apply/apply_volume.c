@@ -254,6 +254,23 @@ static int check_new(const struct model *m, const struct command *c, struct err 
 	return 0;
 }
 
+/* A disk of a backup is read from PLACE/GUEST/ID/DISK. */
+static void note_source(struct volume *v, const struct command *c)
+{
+	const char *end = strrchr(c->text, '/'), *id = end;
+
+	if (c->kind == CMD_VOLUME_CLONE) {
+		STRCPY(v->made_from, "volume");
+	} else if (c->kind == CMD_IMAGE_IMPORT && c->chain && end) {
+		while (id > c->text && id[-1] != '/')
+			id--;
+		for (size_t i = 0; id + i < end && i < sizeof(v->made_from) - 1; i++)
+			v->made_from[i] = id[i];
+	} else if (c->kind == CMD_IMAGE_IMPORT) {
+		STRCPY(v->made_from, "image");
+	}
+}
+
 /* Its record, of which nobody knows yet. */
 static struct volume *volume_of(struct model *m, const struct command *c, uint64_t size)
 {
@@ -269,6 +286,8 @@ static struct volume *volume_of(struct model *m, const struct command *c, uint64
 	v->size = size;
 	v->created = m->level >= 9 ? m->index : 0;
 	v->created_empty = m->level >= 9 && c->kind == CMD_VOLUME_CREATE;
+	if (m->level >= 9)
+		note_source(v, c);
 	if (m->level >= 9 && c->node)
 		volume_found_at(m, v, c->node);
 	return v;

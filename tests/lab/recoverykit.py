@@ -35,7 +35,7 @@ def build_appliance(cluster: Cluster) -> None:
 def create_repository(cluster: Cluster, name: str = "nas", passphrase: bool = True) -> Path:
     directory = cluster.lab.folder / "srv" / name
     directory.mkdir()
-    (cluster.lab.folder / "srv/passphrase").write_bytes(f"{PASSPHRASE}\r\n".encode("utf-8-sig"))
+    (cluster.lab.folder / "srv/passphrase").write_bytes(f"{PASSPHRASE}\xa0 \r\n".encode("utf-8-sig"))
     cluster.ask("repository", "create", name, f"/srv/{name}", *(["--passphrase-file", "/srv/passphrase"] if passphrase else []))
     return directory
 

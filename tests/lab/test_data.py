@@ -106,10 +106,13 @@ def test_disks_of_one_node(cluster):
     assert "--force" in refusal(lambda: cluster.ask("cluster", "leave", "n2")).text
     n2.crash()
     wait_for(lambda: cluster.node_state("n2")["state"] not in ("online", "maintenance"), 30, "n2 is not missed", 0.1)
-    assert "only copy" in refusal(lambda: cluster.ask("node", "remove", "n2", "--yes")).text
-    assert "stays there" in " ".join(cluster.ask("backup", "restore", "local")["plan"])
+    assert "bring the node back" in refusal(lambda: cluster.ask("node", "remove", "n2", "--yes")).text
+    assert "is on n2, which is not online" in " ".join(cluster.ask("backup", "restore", "local")["plan"])
     assert disks.images.read(cluster.node("n1").folder / "lib/own/local.raw") == "only on n2"
     cluster.ask("guest", "start", "local")
+    cluster.repair()
+    assert cluster.ask("volume", "show", "own/local")["only_on"] == "n1"
+    wait_for(lambda: "own/local.raw is there, and no volume" in say(cluster, "pool", "check", "own", node="n2").stdout, 30, "the old file is not named", 0.2)
 
 
 def test_a_mistyped_key_is_no_fact(cluster):

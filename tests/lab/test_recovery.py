@@ -17,7 +17,7 @@ import pytest
 from clusterkit import REFUSED, Cluster, refusal
 from datakit import Disks, bare_guest
 from labkit import domus, wait_for
-from recoverykit import MARKERS, RUNNING, SECRET, await_stored, build_appliance, build_site, create_repository, is_back, lose_cluster, say
+from recoverykit import MARKERS, PASSPHRASE, RUNNING, SECRET, await_stored, build_appliance, build_site, create_repository, is_back, lose_cluster, say
 
 GUIDE = Path(__file__).parents[2] / "docs/recovery.md"
 RESTORE = ("cluster", "restore", "/srv/nas", "--passphrase-file", "/srv/passphrase")
@@ -43,6 +43,7 @@ def test_a_drill_and_then_the_real_thing(own):
     assert before["secrets/alert-night.token"] == f"{SECRET}\n" and say(own, "diff", "/srv/site").stdout == "no difference\n"
     assert not any(b"secret\\\" #" in file.read_bytes() for file in directory.rglob("*.json"))
     lose_cluster(own, ("nas", "passphrase", "site"))
+    (own.lab.folder / "srv/passphrase").write_text(PASSPHRASE)
 
     applied = say(own, "apply", "/srv/site")
     assert applied.returncode == REFUSED and "domus cluster restore /srv/nas" in applied.stdout and not own.ask("pool", "list")
@@ -63,6 +64,8 @@ def test_a_drill_and_then_the_real_thing(own):
     assert {name: Disks(own).seen_by(name) for name in RUNNING} == MARKERS
     assert not any(node["fence_agent"] for node in own.ask("node", "list")) and own.ask("backup", "job", "show", "nightly")["disabled"]
     assert "read-only" in refusal(lambda: own.ask("backup", "create", "web")).text and sorted(directory.rglob("*")) == files
+    applied = say(own, "apply", "/srv/site")
+    assert applied.returncode == REFUSED and "belongs to another cluster" in applied.stdout
 
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
     assert is_back(own) and own.ask("repository", "show", "nas")["passphrase"]
@@ -72,6 +75,39 @@ def test_a_drill_and_then_the_real_thing(own):
         site["site"] = [line for line in site["site"].splitlines() if not line.startswith("volume ")]
     assert after == before and say(own, "apply", "/srv/site").stdout.endswith("nothing to change\n")
     assert "nothing to change" in say(own, *RESTORE).stdout and is_back(own)
+
+
+def test_no_guest_starts_on_other_data_than_its_newest_backup(own):
+    """A drill has restored web before its last backup, and app has a new clone of its template."""
+    directory, disks = build_site(own), Disks(own)
+    export(own, "site")
+    own.ask("guest", "destroy", "web")
+    disks.write("web", "after the drill")
+    own.ask("backup", "create", "web")
+    own.ask("guest", "start", "web")
+    await_stored(own, directory, lambda stored: {guest["desired"] for guest in stored["guests"]} == {"running"})
+    lose_cluster(own, ("nas", "passphrase", "site"))
+    newest, aside = max((directory / "web").iterdir()), own.lab.folder / "aside"
+    newest.rename(aside)
+    own.ask(*RESTORE, timeout=300)
+    aside.rename(newest)
+    own.ask("guest", "delete", "app", "--disks", "--yes")
+    assert "its disk default/app would be a new copy" in say(own, "diff", "/srv/site").stdout
+    own.ask("volume", "clone", "gold.v1", "app", "--thin")
+
+    done = say(own, *RESTORE, "--old-cluster-is-off")
+    assert done.returncode == 1 and "is from the older backup" in done.stdout and "is a clone" in done.stdout
+    assert {guest["name"]: guest["desired"] for guest in own.ask("guest", "list")} == {"app": "stopped", "db": "running", "web": "stopped"}
+    for hint in re.findall(r"`domus (backup restore .*)`", done.stdout):
+        own.ask(*hint.split())
+    own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
+    assert {name: disks.seen_by(name) for name in RUNNING} == {**MARKERS, "web": ["after the drill"]}
+
+    own.ask("repository", "adopt", "nas", "--yes")
+    cluster_id = own.ask("ledger", "status")["cluster_id"]
+    await_stored(own, directory, lambda stored: stored["repositories"][0]["adopted_us"])
+    lose_cluster(own, ("nas", "passphrase"))
+    assert cluster_id in say(own, *RESTORE, "--dry-run").stdout
 
 
 def test_what_has_survived_is_adopted(own):

@@ -178,6 +178,7 @@ static void fill_storage(struct model *m)
 	STRCPY(v->reason, "full");
 	STRCPY(v->format, "qcow2");
 	STRCPY(v->base, "image");
+	STRCPY(v->made_from, "volume");
 	EMPTY(v->snapshots);
 	vec_push(&v->snapshots, (struct snapshot){ "s1", 512, 3, 4 });
 	v->task = FILLED(struct volume_task);
