@@ -9,6 +9,9 @@ from labproc import wait_for
 from vmlab import Machine
 from vmlab_product import DISK, domus, form, start_agent
 
+EVENTS = "/opt/domus events --after 0"
+
+
 @pytest.fixture(scope="module")
 def cluster(machines: list[Machine]) -> list[Machine]:
     """Both nodes are one cluster, with a pool fast."""
@@ -66,9 +69,9 @@ def test_an_agent_that_dies_in_a_creation_ends_it_in_its_next_life(cluster: list
     first.sh("/opt/domus volume delete fast/big")
 
 
-def told(machine: Machine, text: str, times: int) -> None:
-    """Waits until that was told so often; nodes look twice a minute."""
-    wait_for(lambda: machine.sh("/opt/domus events").count(text) == times, 180, f"{times} events: {text}", 2)
+def told(machine: Machine, text: str, before: str) -> None:
+    """Waits until that is told once more than in the events @before; nodes look twice a minute."""
+    wait_for(lambda: machine.sh(EVENTS).count(text) == before.count(text) + 1, 180, f"an event: {text}", 2)
 
 
 def test_what_is_amiss_with_a_group_is_told(cluster: list[Machine]) -> None:
@@ -76,12 +79,13 @@ def test_what_is_amiss_with_a_group_is_told(cluster: list[Machine]) -> None:
     first, second = cluster
     state = f"/sys/block/$(basename $(readlink -f {DISK}))/device/state"
     first.sh("/opt/domus volume create fast/web1 4M")
+    before = first.sh(EVENTS)       # a node may have looked while the group had another name
     first.sh("lvchange -ay vg0/web1")
     second.sh(f"echo offline >{state}")
-    told(first, "on n1: volume web1 is active here, but not by the cluster", 1)
-    told(first, "on n2: none of its disks can be read", 1)
+    told(first, "on n1: volume web1 is active here, but not by the cluster", before)
+    told(first, "on n2: none of its disks can be read", before)
     first.sh("lvchange -an vg0/web1")
     second.sh(f"echo running >{state}")
-    told(first, "on n1: no longer: volume web1 is active here", 1)
-    told(first, "on n2: no longer: none of its disks can be read", 1)
+    told(first, "on n1: no longer: volume web1 is active here", before)
+    told(first, "on n2: no longer: none of its disks can be read", before)
     first.sh("/opt/domus volume delete fast/web1")
