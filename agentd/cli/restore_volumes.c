@@ -9,13 +9,18 @@ static const json_t *find(const struct restore *r, const struct volume_name *v)
 	return volume_find(r->volumes, v);
 }
 
-/* A file that is no volume may be the guest's own, from before its cluster was lost. */
+/*
+ * A file that is no volume may be the guest's own, from before its cluster was lost. In a replicated
+ * pool such a copy has the old cluster in its name, and is in nobody's way.
+ */
 static bool lies_in_pool(const struct restore *r, const struct volume_name *v)
 {
 	json_t *pool = cli_member(r->pools, "name", v->pool), *name;
 	_cleanup_(reply_clear) struct reply checked = { 0 };
 	size_t i;
 
+	if (!strcmp(cli_str(pool, "backend"), "drbd"))
+		return false;
 	if (!json_object_get(pool, "strange")) {
 		cli_try(r->cli, METHOD_POOL_CHECK, json_pack("{s:s}", "name", v->pool), &checked);
 		json_object_set(pool, "strange",

@@ -12,10 +12,13 @@ import pytest
 import copieskit
 import vmlab_product
 from datakit import bare_guest
+from labproc import wait_for
 from vmlab import Machine, VmLab
 from vmlab_product import JOIN_S, ORDER_S, domus, start_agent
 
 RESTORE = "/opt/domus cluster restore /run/nas --old-cluster-is-off"
+DRBD_DOWN = """for port in $(grep -s cs: /proc/drbd | cut -d: -f1); do drbdsetup down domus$port; done
+! grep -s cs: /proc/drbd"""
 
 
 @pytest.fixture(params=["lvm", "drbd"])
@@ -68,12 +71,18 @@ def seen_by(machine: Machine, guest: str, old: list[str]) -> str:
     return read(machine, name)
 
 
+def stored_volumes(machine: Machine) -> set[str]:
+    stored = json.loads(machine.sh("cat $(ls /run/nas/.domus/*/2*.json | tail -n 1)"))
+    return {volume["name"] for volume in stored["content"]["configuration"]["volumes"]}
+
+
 def lose_ledger(machines: list[Machine]) -> None:
     """The hosts are installed anew, and keep their disks."""
     for machine in machines:
         machine.sh("pkill -9 domus-agentd; while pgrep domus-agentd; do sleep 0.1; done")
     for machine in machines:
-        machine.sh("[ ! -e /proc/drbd ] || drbdsetup down all; cd /var/lib/domus && ls | grep -vx corosync | xargs rm -rf")
+        copieskit.succeeds(machine, DRBD_DOWN)
+        machine.sh("cd /var/lib/domus && ls | grep -vx corosync | xargs rm -rf")
         start_agent(machine)
     for machine in machines:
         copieskit.succeeds(machine, "/opt/domus status --json | grep -q '\"quorate\": *true'", JOIN_S)
@@ -86,18 +95,16 @@ def test_a_guest_and_then_the_cluster_come_back(cluster) -> None:
     first = machines[0]
     [ruined] = logical_volumes(first, "web")
     touch(first, ruined, "echo newer | dd of=$disk bs=4k conv=sync oflag=direct 2>/dev/null")
-    result = domus(first, "backup restore web")
+    domus(first, "backup restore web")
     assert seen_by(first, "web", []) == "web in the backup"
-    assert [read(first, name) for kept in result["replaced"] for name in logical_volumes(first, kept.split("/")[-1])] == ["newer"]
+    assert read(first, ruined if replicated else "web-replaced") == "newer"
 
     domus(first, "backup create web")
     [survivor] = logical_volumes(first, "db")
     touch(first, survivor, "echo after the backup | dd of=$disk bs=4k conv=sync oflag=direct 2>/dev/null")
     web = domus(first, "guest show web")["spec"]["disks"][0]["volume"]
-    volumes = len(domus(first, "volume list"))
-    copieskit.succeeds(first, "/opt/domus repository list --json | grep -q '\"complete\": *true'")
-    stored = json.loads(first.sh("cat $(ls /run/nas/.domus/*/2*.json | tail -n 1)"))["content"]["configuration"]
-    assert len(stored["volumes"]) == volumes
+    volumes = {volume["name"] for volume in domus(first, "volume list")}
+    wait_for(lambda: stored_volumes(first) == volumes, 180, "the configuration is not stored", 2)
     lose_ledger(machines)
     for machine in machines:
         for name in logical_volumes(machine, web):
