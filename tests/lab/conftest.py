@@ -6,8 +6,10 @@ from __future__ import annotations
 import itertools
 import json
 import os
+import re
 import signal
 import sys
+import threading
 import time
 from pathlib import Path
 from typing import Callable, Iterator
@@ -33,8 +35,9 @@ os.environ["LAB_RESTING_TOKEN"] = "1"
 
 
 def pytest_configure() -> None:
-    """A terminated run ends like an interrupted one, so that its labs are taken down."""
-    signal.signal(signal.SIGTERM, signal.default_int_handler)
+    """A terminated run ends like an interrupted one, so that its labs are taken down. execnet may run a worker in another thread."""
+    if threading.current_thread() is threading.main_thread():
+        signal.signal(signal.SIGTERM, signal.default_int_handler)
     sanitizers.redirect(REPORTS)
 
 
@@ -76,6 +79,16 @@ def own_labs() -> Iterator[Lab]:
             yield lab
 
 
+def note_failure(item: pytest.Item, report: pytest.TestReport) -> None:
+    """Adds two lines to the file that FAILED_TESTS names: the end of a long log then shows what failed, and where."""
+    if path := os.environ.get("FAILED_TESTS"):
+        lines = report.longreprtext.splitlines()
+        places = [line.split(": ")[0] for line in lines if re.match(r"tests/\S+:\d+: ", line)]
+        errors = " ".join(line[1:].strip() for line in lines if line.startswith("E ")) or lines[-1]
+        with open(path, "a", encoding="utf-8") as file:
+            file.write(f"{item.nodeid} ({' '.join(places[:3])})\n    {errors[:500]}\n")
+
+
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
     """Saves the labs of a test that failed, before any fixture repairs them; lets fixtures see how the test went."""
@@ -86,6 +99,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
     if not report.failed:
         return
     item.stash[FAILED] = True
+    note_failure(item, report)
     if "story" in getattr(item, "fixturenames", ()):    # an hour may pass until the report at the end
         print(f"\n{item.nodeid}\n{report.longreprtext}", file=sys.__stderr__, flush=True)
     for lab in own_labs():
