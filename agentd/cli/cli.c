@@ -52,15 +52,13 @@ const struct cli_noun cli_nouns[] = {
 int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 {
 	_cleanup_(buf_free) struct buf safe = { 0 };
-	char text[1024];
 	va_list ap;
 
-	va_start(ap, fmt);
-	vsnprintf(text, sizeof(text), fmt, ap);
-	va_end(ap);
 	text_safe(&safe, cli->place);
 	buf_str(&safe, cli->place ? ": " : "");
-	text_safe(&safe, text);
+	va_start(ap, fmt);
+	text_safe_vprintf(&safe, fmt, ap);
+	va_end(ap);
 	fflush(cli->io->out);
 	fprintf(cli->io->err, "domus: %s\n", buf_cstr(&safe));
 	return exit_code;
@@ -69,13 +67,11 @@ int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 void cli_say(struct cli *cli, const char *fmt, ...)
 {
 	_cleanup_(buf_free) struct buf safe = { 0 };
-	char text[2048];
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsnprintf(text, sizeof(text), fmt, ap);
+	text_safe_vprintf(&safe, fmt, ap);
 	va_end(ap);
-	text_safe(&safe, text);
 	if (!cli_flag(cli, OPT_JSON))
 		fprintf(cli->io->out, "%s\n", buf_cstr(&safe));
 }

@@ -23,13 +23,11 @@ void install_say(struct install *in, const char *fmt, ...)
 	const struct cli_io *io = in->cli->io;
 	FILE *f = cli_flag(in->cli, OPT_JSON) ? io->err : io->out;
 	_cleanup_(buf_free) struct buf safe = { 0 };
-	char text[1024];
 	va_list ap;
 
 	va_start(ap, fmt);
-	vsnprintf(text, sizeof(text), fmt, ap);
+	text_safe_vprintf(&safe, fmt, ap);
 	va_end(ap);
-	text_safe(&safe, text);
 	fprintf(f, "%s%s\n", f == io->out && io->out_tty ? "\r\033[K" : "", buf_cstr(&safe));
 	fflush(f);
 }

@@ -63,6 +63,15 @@ void text_safe(struct buf *out, const char *s)
 	}
 }
 
+void text_safe_vprintf(struct buf *out, const char *fmt, va_list ap)
+{
+	_cleanup_(mem_freep) char *text = NULL;
+
+	if (vasprintf(&text, fmt, ap) < 0)
+		abort();
+	text_safe(out, text);
+}
+
 void text_ago(struct buf *out, int64_t now_us, int64_t then_us)
 {
 	int64_t s = now_us > then_us ? (now_us - then_us) / 1000000 : 0;

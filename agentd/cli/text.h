@@ -6,6 +6,7 @@
 #include "base/buf.h"
 #include "base/vec.h"
 
+#include <stdarg.h>
 #include <stdint.h>
 #include <stdio.h>
 
@@ -14,6 +15,9 @@
  * characters that turn the direction of text become \xNN or \u{NNNN}. NULL appends nothing.
  */
 void text_safe(struct buf *out, const char *s);
+/* Likewise, with a format. */
+void text_safe_vprintf(struct buf *out, const char *fmt, va_list ap)
+	__attribute__((format(printf, 2, 0)));
 
 /* "12 s ago", "3 min ago", "2 h ago", "5 d ago"; "" when @then_us is 0. */
 void text_ago(struct buf *out, int64_t now_us, int64_t then_us);
