@@ -7,6 +7,7 @@
 #include "policy/text.h"
 #include "shelf/catalog.h"
 
+#include <ctype.h>
 #include <unistd.h>
 
 /* False: the item is taken out of the configuration. */
@@ -171,53 +172,70 @@ static bool has_origin(const struct recovery *r, const json_t *origin)
 	return false;
 }
 
-/* How a volume that an apply or a drill has made differs from the newest backup; "": it does not. */
+static bool is_in_backup(const json_t *backup, const struct volume_name *v)
+{
+	const json_t *disk;
+	size_t i;
+
+	json_array_foreach(json_object_get(backup, "disks"), i, disk)
+		if (!strcmp(cli_str(disk, "pool"), v->pool) &&
+		    !strcmp(cli_str(disk, "volume"), v->name))
+			return true;
+	return false;
+}
+
+/*
+ * How a volume that an apply or a drill has made differs from the newest backup; "": it does not.
+ * A restore may have given a disk another name than it has in the backup.
+ */
 static struct line why_not_restored(const json_t *volume, const json_t *backup)
 {
+	const struct volume_name v = volume_name_of(volume);
 	const char *from = cli_str(volume, "made_from");
 	struct line why = { 0 };
 
-	if (cli_bool(volume, "created_empty"))
-		STRCPY(why.text, "was created empty in this cluster");
-	else if (!strcmp(from, "volume"))
-		STRCPY(why.text, "is a clone that this cluster has made");
-	else if (*from && strcmp(from, "image") != 0 && strcmp(from, cli_str(backup, "id")) < 0 &&
-		 !*cli_str(backup, "problem"))
-		STRCPY(why.text, SAY("is from the older backup ", from));
+	if (isdigit((unsigned char)*from)) {
+		if (strcmp(from, cli_str(backup, "id")) < 0 && !*cli_str(backup, "problem"))
+			STRCPY(why.text, SAY("is from the older backup ", from));
+	} else if (is_in_backup(backup, &v)) {
+		STRCPY(why.text, cli_bool(volume, "created_empty")
+					 ? "was created empty in this cluster"
+				 : !strcmp(from, "volume") ? "is a clone that this cluster has made"
+				 : !strcmp(from, "image")  ? "was imported from an image"
+							   : "");
+	}
 	return why;
 }
 
-/* An image may be the operator's own rescue of the data, so it is only named. */
-static bool has_other_data(struct recovery *r, const json_t *guest)
+static bool has_other_data(struct recovery *r, const json_t *guest, const json_t *spec)
 {
-	const json_t *backup = recovery_backup(r, guest), *disk;
+	json_auto_t *volumes = definition_volumes(spec);
+	const json_t *backup = recovery_backup(r, guest), *used;
 	const char *name = cli_str(guest, "name");
 	size_t i;
 
-	json_array_foreach(json_object_get(backup, "disks"), i, disk) {
-		struct volume_name v = { 0 };
-		const json_t *volume;
-		struct line why;
+	json_array_foreach(volumes, i, used) {
+		const struct volume_name v = volume_name_of(used);
+		const json_t *volume = volume_find(r->volumes, &v);
+		struct line why = why_not_restored(volume, backup);
 
-		STRCPY(v.pool, cli_str(disk, "pool"));
-		STRCPY(v.name, cli_str(disk, "volume"));
-		volume = cli_bool(disk, "medium") ? NULL : volume_find(r->volumes, &v);
-		why = why_not_restored(volume, backup);
-		if (!why.text[0] && strcmp(cli_str(volume, "made_from"), "image") != 0)
+		if (!why.text[0] || cli_bool(volume, "read_only"))
 			continue;
-		recovery_note(r, why.text[0] ? SITE_DIFFERS : SITE_OTHER, "guest", name,
+		recovery_note(r, SITE_DIFFERS, "guest", name,
 			      "its disk %s/%s %s, and stays\n"
 			      "for the old cluster's newest data, stop the guest and run `domus "
 			      "backup restore %s %s --in %s`",
-			      v.pool, v.name, why.text[0] ? why.text : "was imported from an image",
-			      name, cli_str(backup, "id"), cli_str(backup, "place"));
-		if (why.text[0])
-			return true;
+			      v.pool, v.name, why.text, name, cli_str(backup, "id"),
+			      cli_str(backup, "place"));
+		return true;
 	}
 	return false;
 }
 
-/* An earlier run has had to do without a volume that has data now. */
+/*
+ * An earlier run has had to do without a volume that has data now. A guest that has got another
+ * volume since then may have newer data on it, and keeps its definition.
+ */
 static bool gains_volume(const struct recovery *r, const json_t *spec, const json_t *here)
 {
 	json_auto_t *wanted = definition_volumes(spec),
@@ -225,6 +243,12 @@ static bool gains_volume(const struct recovery *r, const json_t *spec, const jso
 	const json_t *used;
 	size_t i;
 
+	json_array_foreach(has, i, used) {
+		struct volume_name v = volume_name_of(used);
+
+		if (!volume_find(wanted, &v))
+			return false;
+	}
 	json_array_foreach(wanted, i, used) {
 		struct volume_name v = volume_name_of(used);
 
@@ -250,7 +274,7 @@ static bool plan_guest(struct recovery *r, json_t *guest)
 	const json_t *here = present(r, "guests", guest);
 	json_t *spec = json_object_get(guest, "spec");
 	const char *name = cli_str(guest, "name");
-	bool whole;
+	bool whole, keeps_spec;
 
 	if (here &&
 	    strcmp(cli_str(json_object_get(here, "spec"), "uuid"), cli_str(spec, "uuid")) != 0) {
@@ -263,7 +287,10 @@ static bool plan_guest(struct recovery *r, json_t *guest)
 	if (!whole)
 		recovery_note(r, SITE_DIFFERS, "guest", name,
 			      "it lacks a volume, and is not started");
-	whole = (r->is_own || !has_other_data(r, guest)) && whole;
+	keeps_spec = here && !gains_volume(r, spec, here);
+	if (!r->is_own &&
+	    has_other_data(r, guest, json_object_get(keeps_spec ? here : guest, "spec")))
+		whole = false;
 	if (*cli_str(spec, "kernel"))
 		recovery_note(r, SITE_OTHER, "program", cli_str(spec, "kernel"),
 			      "the host's file that guest %s boots%s%s", name,
@@ -273,7 +300,7 @@ static bool plan_guest(struct recovery *r, json_t *guest)
 		json_object_del(guest, "desired");
 	if (here || !has_origin(r, json_object_get(guest, "template")))
 		json_object_del(guest, "template");
-	if (here && !gains_volume(r, spec, here))
+	if (keeps_spec)
 		json_object_del(guest, "spec");
 	return true;
 }

@@ -51,6 +51,7 @@ struct guest_spec;
 void site_mind_new_guest(struct site_plan *p, const struct guest_spec *spec);
 void site_mind_edit(struct site_plan *p, const json_t *guest, const struct guest_spec *wanted);
 void site_mind_undefine(struct site_plan *p, const json_t *guest);
+void site_mind_start(struct site_plan *p, const json_t *guest);
 void site_mind_drill(struct site_plan *p, const json_t *repository);
 void site_mind_resize(struct site_plan *p, const json_t *volume);
 

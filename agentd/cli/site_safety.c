@@ -116,13 +116,11 @@ static void refuse_new_disk(struct site_plan *p, const char *guest, const struct
 }
 
 /* The newest backup of this very guest, whatever it was called. */
-static const json_t *find_own_backup(struct site_plan *p, const struct guest_spec *spec)
+static const json_t *find_own_backup(struct site_plan *p, const char *uuid)
 {
 	const json_t *backup, *newest = NULL;
-	char uuid[ID_TEXT_SIZE];
 	size_t i;
 
-	id_text(&spec->uuid, uuid);
 	json_array_foreach(known_backups(p), i, backup)
 		if (!strcmp(catalog_uuid(backup), uuid) &&
 		    strcmp(cli_str(backup, "id"), cli_str(newest, "id")) > 0)
@@ -130,7 +128,7 @@ static const json_t *find_own_backup(struct site_plan *p, const struct guest_spe
 	return newest;
 }
 
-/* A drill keeps the repository read-only, and the site would start its guests beside the real ones. */
+/* A drill keeps the repository read-only, and the site would write to it beside the real cluster. */
 void site_mind_drill(struct site_plan *p, const json_t *repository)
 {
 	const char *name = cli_str(repository, "name"), *path = cli_str(repository, "path");
@@ -153,6 +151,33 @@ void site_mind_drill(struct site_plan *p, const json_t *repository)
 	}
 }
 
+static bool has_drill_backup(struct site_plan *p, const json_t *repository, const char *uuid)
+{
+	const json_t *backup;
+	size_t i;
+
+	json_array_foreach(cli_bool(repository, "read_only") ? known_backups(p) : NULL, i, backup)
+		if (!strcmp(catalog_uuid(backup), uuid) && has_configuration(backup) &&
+		    repository_same_path(cli_str(backup, "place"), cli_str(repository, "path")))
+			return true;
+	return false;
+}
+
+void site_mind_start(struct site_plan *p, const json_t *guest)
+{
+	const char *name = cli_str(guest, "name"),
+		   *uuid = cli_str(json_object_get(guest, "spec"), "uuid");
+	const json_t *repository;
+	size_t i;
+
+	json_array_foreach(*uuid && !p->site->restores ? p->repositories : NULL, i, repository)
+		if (has_drill_backup(p, repository, uuid))
+			site_add(p, SITE_OBSTACLE, "guest", name,
+				 "it may still run in the cluster that owns repository %s\n"
+				 "if it does not, run `domus guest start %s` yourself",
+				 cli_str(repository, "name"), name);
+}
+
 static bool will_be_empty(const json_t *volume)
 {
 	return cli_bool(volume, "planned") && cli_bool(volume, "created_empty") &&
@@ -161,6 +186,7 @@ static bool will_be_empty(const json_t *volume)
 
 void site_mind_new_guest(struct site_plan *p, const struct guest_spec *spec)
 {
+	char uuid[ID_TEXT_SIZE];
 	bool is_fresh = false;
 	const struct spec_disk *d;
 	const json_t *backup;
@@ -171,7 +197,7 @@ void site_mind_new_guest(struct site_plan *p, const struct guest_spec *spec)
 		backup = will_be_empty(volume) ? find_backup(p, spec->name, NULL) : NULL;
 		if (!backup && cli_bool(volume, "planned") && !cli_bool(volume, "shared") &&
 		    !d->readonly && !p->site->restores)
-			backup = find_own_backup(p, spec);
+			backup = find_own_backup(p, id_text(&spec->uuid, uuid));
 		if (backup) {
 			refuse_new_disk(p, spec->name, d, backup);
 			return;

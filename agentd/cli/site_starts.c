@@ -43,6 +43,8 @@ int site_plan_start(struct site_plan *p, struct statement *s)
 				 "it is to run, but is %s: see: domus why %s", state, name_of(s));
 		return 0;
 	}
+	if (strcmp(cli_str(g, "desired"), "stopped") == 0)
+		site_mind_start(p, g);
 	c = site_add(p, SITE_CHANGE, "guest", name_of(s), "%s -> running", state);
 	site_say(c, "guest", strcmp(state, "paused") ? "start" : "resume", "--no-wait", name_of(s),
 		 NULL);

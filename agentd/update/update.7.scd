@@ -76,7 +76,7 @@ What a script or an operator may notice after an update from an earlier release:
 	The restored data has the old name, and the replaced volume is _NAME_-replaced. The guest gets its facts back too. If the newest backup is damaged, missing or a namesake's, a restore without _ID_ stops. A guest that an earlier release restored has other names than its site file, and *apply* marks that with !.
 
 *apply swaps no disk for an older or empty one*
-	It marks that with !, and changes nothing. Detach the old disk first with *domus guest disk remove*. It also refuses an empty disk for a missing guest that has a backup.
+	It marks that with !, and changes nothing. Detach the old disk first with *domus guest disk remove*. It also refuses an empty disk for a missing guest that has a backup, and any new disk if the guest's file has that backup's uuid. For a new guest, take the uuid out.
 
 *Retention keeps more*
 	It deletes nothing younger than 24 hours, and nothing of another cluster. A change of a schedule makes no backup any more. Make each backup directory a repository with *domus repository create*; its backups stay as they are.

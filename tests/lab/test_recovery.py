@@ -66,6 +66,11 @@ def test_a_drill_and_then_the_real_thing(own):
     assert "read-only" in refusal(lambda: own.ask("backup", "create", "web")).text and sorted(directory.rglob("*")) == files
     applied = say(own, "apply", "/srv/site")
     assert applied.returncode == REFUSED and "belongs to another cluster" in applied.stdout
+    (own.lab.folder / "srv/starts").mkdir()
+    (own.lab.folder / "srv/starts/site").write_text("guest web running\n")
+    shutil.copy(own.lab.folder / "srv/site/web.json", own.lab.folder / "srv/starts")
+    applied = say(own, "apply", "/srv/starts")
+    assert applied.returncode == REFUSED and "may still run in the cluster that owns repository nas" in applied.stdout, applied
 
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
     assert is_back(own) and own.ask("repository", "show", "nas")["passphrase"]
@@ -110,6 +115,25 @@ def test_no_guest_starts_on_other_data_than_its_newest_backup(own):
     assert cluster_id in say(own, *RESTORE, "--dry-run").stdout
 
 
+def test_a_guest_that_was_restored_into_another_pool_stays_there(own):
+    directory = build_site(own)
+    own.ask("backup", "create", "web")
+    older, newer = sorted(backup.name for backup in (directory / "web").iterdir())
+    lose_cluster(own, ("nas", "passphrase"))
+    own.ask(*RESTORE, timeout=300)
+    (own.lab.folder / "srv/other").mkdir()
+    own.ask("pool", "create", "other", "/srv/other")
+    own.ask("backup", "restore", "web", older, "--pool", "other")
+    done = say(own, *RESTORE, "--old-cluster-is-off")
+    assert done.returncode == 1 and f"its disk other/web is from the older backup {older}" in done.stdout, done
+    assert own.guest("web")["desired"] == "stopped"
+
+    own.ask("backup", "restore", "web", newer, "--pool", "other")
+    own.ask("volume", "delete", "default/web")
+    own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
+    assert own.wait_guest("web", state="running")["spec"]["disks"][0]["pool"] == "other"
+
+
 def test_what_has_survived_is_adopted(own):
     directory = build_site(own)
     own.ask("guest", "destroy", *RUNNING)
@@ -148,6 +172,7 @@ def test_an_interrupted_restore_leaves_no_secrets(own):
     with subprocess.Popen(n1.command("domus", *RESTORE, "--old-cluster-is-off"), env=n1.environment(), stdin=subprocess.DEVNULL,
                           stdout=subprocess.DEVNULL, start_new_session=True) as restore:
         wait_for(lambda: own.ask("volume", "list"), 60, "the restore creates no volume")
+        assert sites()
         os.killpg(restore.pid, signal.SIGKILL)
     wait_for(lambda: not sites(), 20, "the site with the secrets stays")
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
