@@ -362,11 +362,12 @@ static int run_adopt(struct cli *cli)
 	_cleanup_(reply_clear) struct reply r = { 0 }, listing = { 0 }, claims = { 0 };
 	json_auto_t *plan = NULL;
 	const json_t *repository;
-	int ret = fetch(cli, &r, &repository) ?: list_backups(cli, &listing);
+	int ret = fetch(cli, &r, &repository);
 
 	if (ret == 0 && cli_bool(repository, "read_only") && !cli_flag(cli, OPT_DRY_RUN))
 		return cli_error(cli, EXIT_REFUSED, "repository adopt: %s is read-only",
 				 cli->args[0]);
+	ret = ret ?: list_backups(cli, &listing);
 	ret = ret
 		      ?: cli_call(cli, METHOD_BACKUP_CLAIMS,
 				  json_pack("{s:s}", "path", cli_str(repository, "path")), &claims);

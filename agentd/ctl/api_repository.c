@@ -58,6 +58,10 @@ static void marked(void *ctx, const struct err *err, const char *text)
 	int rc = id_parse(json_string_value(json_object_get(result, "id")) ?: "", &c.incarnation);
 
 	call->abandon = NULL;
+	if (err->code) {
+		call_fail(call, REPLY_FAILED, "%s", err->text);
+		return;
+	}
 	if (r && (rc < 0 || !id_equal(&r->id, &c.incarnation))) {
 		call_fail(call, REPLY_REFUSED,
 			  "this node does not find repository %s in %s; mount the share, or add "
@@ -66,7 +70,8 @@ static void marked(void *ctx, const struct err *err, const char *text)
 		return;
 	}
 	if (rc < 0) {
-		call_fail(call, REPLY_FAILED, "%s", err->text);
+		call_fail(call, REPLY_FAILED, "%s has no mark; is the share mounted?",
+			  call->params.path);
 		return;
 	}
 	STRCPY(c.text, call->params.path);

@@ -190,6 +190,13 @@ static bool end_export(struct watch *w)
 	return true;
 }
 
+/* The configuration is written, but the ledger has not heard of it. */
+static void repeat_report(struct watch *w)
+{
+	w->store_at = service_in(w->s, PAUSE_US);
+	report(w, true, "");
+}
+
 void store_follow(struct watch *w, const struct repository *r)
 {
 	struct service *s = w->s;
@@ -209,6 +216,8 @@ void store_follow(struct watch *w, const struct repository *r)
 		return;
 	if (strcmp(w->digest, s->configured) != 0)
 		store(w, r);
-	else
+	else if (json_array_size(w->missing))
 		export_next(w, r);
+	else
+		repeat_report(w);
 }

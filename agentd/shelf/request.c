@@ -66,7 +66,9 @@ static int mark(const struct work *w)
 	char id[ID_TEXT_SIZE];
 	int r = read_mark(w->path, id, w->err);
 
-	if (r == -ENODEV && !json_is_true(json_object_get(w->request, "read_only")))
+	if (r == -ENODEV && json_is_true(json_object_get(w->request, "read_only")))
+		return 0;
+	if (r == -ENODEV)
 		r = durable_write(w->root, REQUEST_MARK, json_string_value(text), w->err)
 			    ?: read_mark(w->path, id, w->err);
 	if (r == 0)

@@ -5,7 +5,7 @@
  * A request is {action, path, id?, claims?, ...}. With an id the directory must have that mark.
  *
  *	action  further keys            result
- *	mark                            {id}; a directory without a mark gets new_id
+ *	mark                            {id?}; a directory without a mark gets new_id, unless read_only
  *	look                            {presence, text}, as in CMD_REPOSITORY_SEEN
  *	list    guest?                  {backups, missing, total, free, configurations}
  *	verify  guest?, backup?, disk?, {text, damaged, owner}

@@ -151,6 +151,9 @@ def test_new_storage_for_a_repository_needs_force(cluster, nas):
     directory.mkdir()
     assert "lies in pool default" in say(cluster, "repository", "create", "inside", "/srv/domus/inside").stderr
     try:
+        (directory / ".domus-repository").write_text("damaged")
+        refused = refusal(lambda: cluster.ask("repository", "create", "inside", "/srv/domus/inside")).text
+        assert "cannot be read" in refused and "--force" not in refused
         (directory / ".domus-repository").unlink()
         assert "--force" in refusal(lambda: cluster.ask("repository", "create", "inside", "/srv/domus/inside")).text
         assert not (directory / ".domus-repository").exists()
