@@ -309,7 +309,7 @@ static int run_rename(struct cli *cli)
 	char done[256];
 
 	if (ret == 0 && json_object_get(before.result, "saved"))
-		return cli_error(cli, EXIT_REFUSED, "a new name would delete the saved memory of %s: first say: domus guest save --forget %s",
+		return cli_error(cli, EXIT_REFUSED, "a new name would delete the saved memory of %s; start the guest first, or delete the memory with `domus guest save %s --forget`",
 				 cli->args[0], cli->args[0]);
 	snprintf(done, sizeof(done), "%s is called %s now; its volumes keep their names", cli->args[0], cli->args[1]);
 	ret = ret ?: cli_order(cli, METHOD_GUEST_RENAME, cli_forced(cli, json_pack("{s:s, s:s}", "name", cli->args[0], "to", cli->args[1])), done);

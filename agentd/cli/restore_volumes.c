@@ -106,10 +106,9 @@ static void plan_swap(struct restore *r, struct restore_disk *d)
 	if (cli_bool(old, "out_of_reach")) {
 		restore_note(r,
 			     "%s/%s is replaced; its present data is on %s, which is not online; "
-			     "the file stays there, and `domus pool check %s` there names it",
+			     "the file stays there",
 			     v->pool, v->name,
-			     *cli_str(old, "only_on") ? cli_str(old, "only_on") : "a node",
-			     v->pool);
+			     *cli_str(old, "only_on") ? cli_str(old, "only_on") : "a node");
 	} else {
 		d->kept = free_name(r, v->pool, v->name, "replaced");
 		restore_note(r, "%s/%s is replaced; its present data%s kept as %s/%s", v->pool,

@@ -106,8 +106,9 @@ def test_disks_of_one_node(cluster):
     assert "--force" in refusal(lambda: cluster.ask("cluster", "leave", "n2")).text
     n2.crash()
     wait_for(lambda: cluster.node_state("n2")["state"] not in ("online", "maintenance"), 30, "n2 is not missed", 0.1)
-    assert "bring the node back" in refusal(lambda: cluster.ask("node", "remove", "n2", "--yes")).text
-    assert "is on n2, which is not online" in " ".join(cluster.ask("backup", "restore", "local")["plan"])
+    refused = refusal(lambda: cluster.ask("node", "remove", "n2", "--yes")).text
+    assert "n2 has the only copy of" in refused and "bring the node back" in refused
+    assert "is on n2, which is not online; the file stays there" in " ".join(cluster.ask("backup", "restore", "local")["plan"])
     assert disks.images.read(cluster.node("n1").folder / "lib/own/local.raw") == "only on n2"
     cluster.ask("guest", "start", "local")
     cluster.repair()
