@@ -306,15 +306,20 @@ static bool rules_lack_a_node(const struct quiet *q, const struct model *m)
 	return q->shape->ruled && arbiters && hosts < 2;
 }
 
+static bool names_a_rule(const struct guest *g)
+{
+	return g->reasons.n && strstr(g->reasons.v[g->reasons.n - 1].text, "(line ");
+}
+
 static bool model_settled(const struct quiet *q, const struct model *m)
 {
-	bool may_wait = anybody_waits_for_a_person(q, m) || rules_lack_a_node(q, m);
+	bool may_wait = anybody_waits_for_a_person(q, m), too_few = rules_lack_a_node(q, m);
 	struct map_iter it = { 0 }, it2 = { 0 };
 	const struct guest *g;
 	const struct node *n;
 
 	while ((g = map_next(m->guests, &it)))
-		if (!guest_settled(q, g) && !(may_wait && !g->owner.node))
+		if (!guest_settled(q, g) && (g->owner.node || !(may_wait || (too_few && names_a_rule(g)))))
 			return false;
 	while ((n = map_next(m->nodes, &it2)))
 		if (!node_online(n) || n->fence_operation || n->fence_wanted || n->going || n->leaving || n->silent)
