@@ -30,7 +30,7 @@ def test_with_a_report_of_a_sanitizer():
 
 def test_failures_are_saved(tmp_path):
     (tmp_path / "test_failing.py").write_text(FAILING_TESTS)
-    environment = {**os.environ, "PYTHONPATH": str(Path(__file__).parent), "LAB": "",
+    environment = {**os.environ, "PYTHONPATH": str(Path(__file__).parent), "LAB": "", "PYTEST_ADDOPTS": "", "FAILED_TESTS": "",
                    "ASAN_OPTIONS": os.environ.get("ASAN_OPTIONS", "verbosity=0")}
     done = subprocess.run([sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "-p", "conftest", str(tmp_path)],
                           env=environment, capture_output=True, text=True, check=False)
