@@ -336,3 +336,5 @@ COMMAND(BACKUP_JOB_RUN, backup_job_run, "backup-job-run", 9, "name ok")
 COMMAND(GUEST_RESTORE, guest_restore, "guest-restore", 9,
 	"name guest ok params operation detail facts with_facts from epoch text size daily weekly "
 	"monthly keep_last hourly")
+/* people; detail: a recovery_state */
+COMMAND(GUEST_RECOVERY, guest_recovery, "guest-recovery", 9, "name detail")

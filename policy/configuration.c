@@ -123,6 +123,8 @@ static void guests_json(const struct model *m, struct jsonw *j)
 		jsonw_kv_str(j, "manager", manager_text(g->manager));
 		jsonw_kv_str(j, "name", g->name);
 		jsonw_kv_str(j, "desired", desired_text(g->desired));
+		if (g->recovery)
+			jsonw_kv_str(j, "recovery", recovery_state_text(g->recovery));
 		configuration_schedule_json(g, j);
 		spec_json(g->next ?: g, j);
 		configuration_origin_json(m, g, j);

@@ -25,6 +25,13 @@ static const char *const guest_state_names[GUEST_STATE_MAX] = {
 };
 TABLE_DEFINE(guest_state, enum guest_state, GUEST_STATE_MAX)
 
+static const char *const recovery_state_names[RECOVERY_STATE_MAX] = {
+	[RECOVERY_NONE] = "none",
+	[RECOVERY_PENDING] = "pending",
+	[RECOVERY_DONE] = "done",
+};
+TABLE_DEFINE(recovery_state, enum recovery_state, RECOVERY_STATE_MAX)
+
 static const char *const after_names[AFTER_MAX] = {
 	[AFTER_STOP] = "stop",
 	[AFTER_RESTART] = "restart",

@@ -292,6 +292,7 @@ struct guest {
 	uint64_t unlocked;		/* epoch of a process that runs without image locks (guard_lacks_locks); since level 9 */
 	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */
 	struct downtime downtime;
+	enum recovery_state recovery;
 	VEC(struct reason) reasons;	/* the newest last */
 };
 

@@ -12,6 +12,16 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+/* What a cluster restore has said of a guest. Since level 9. */
+enum recovery_state {
+	RECOVERY_NONE,
+	RECOVERY_PENDING, /* its disks lack the old cluster's newest data: no start, and no backup */
+	RECOVERY_DONE,    /* a further cluster restore leaves it alone */
+	RECOVERY_STATE_MAX,
+	RECOVERY_STATE_INVALID = -1
+};
+TABLE_DECLARE(recovery_state, enum recovery_state);
+
 #define MODEL_REPOSITORIES_MAX 16
 #define MODEL_JOBS_MAX         32
 #define MODEL_FORMER_NAMES_MAX 8  /* of a guest; the newest are kept */

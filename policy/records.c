@@ -244,6 +244,7 @@ static const struct field guest_rows[] = {
 	ROW(101, BOOL, guest, ready),
 	LIST(155, guest, reasons, MODEL_REASONS_MAX, reason_record, ALWAYS),
 	ROW(190, BOOL, guest, reboots, .since = 6),
+	ENUM(55, guest, recovery, RECOVERY_STATE_MAX, recovery_state_text, .since = 9),
 	TEXT(171, guest, resource.address, .since = 5),
 	ROW(172, U32, guest, resource.downtime_ms, .since = 5),
 	ROW(173, U32, guest, resource.mib_per_s, .since = 5),

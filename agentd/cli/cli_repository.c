@@ -365,7 +365,9 @@ static int run_adopt(struct cli *cli)
 	int ret = fetch(cli, &r, &repository);
 
 	if (ret == 0 && cli_bool(repository, "read_only") && !cli_flag(cli, OPT_DRY_RUN))
-		return cli_error(cli, EXIT_REFUSED, "repository adopt: %s is read-only",
+		return cli_error(cli, EXIT_REFUSED,
+				 "repository adopt: %s is read-only; after a drill, run `domus "
+				 "cluster restore` with --old-cluster-is-off first",
 				 cli->args[0]);
 	ret = ret ?: list_backups(cli, &listing);
 	ret = ret

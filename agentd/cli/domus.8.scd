@@ -372,6 +372,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 *guest start* _GUEST_... [*--on* _NODE_] [*--force*] [*--no-wait*]
 	From now on the guest is to run: it is started, and started again elsewhere if its node is lost. Returns
 	when it runs, or says why it does not. *--force* starts it although a rule speaks against it, or in room that a rule reserves.
+	It also accepts the disks of a guest that *cluster restore* holds back.
 	*--on* is refused for a guest that is on another node: *guest migrate* moves it.
 
 *guest stop* _GUEST_... [*--now*] [*--no-wait*] [*--force*]

@@ -23,6 +23,7 @@ static void recovery_clear(struct recovery *r)
 	json_decref(r->present);
 	json_decref(r->volumes);
 	json_decref(r->restores);
+	json_decref(r->states);
 	backup_view_clear(&r->view);
 	site_changes_clear(&r->notes);
 }
@@ -94,6 +95,57 @@ static void add_manager(struct recovery *r, const json_t *guest)
 		vec_push(&r->notes.v[r->notes.n - 1].command, mem_strdup(words[i]));
 }
 
+static json_t *state_params(const char *guest, const char *state)
+{
+	return json_pack("{s:s, s:s}", "name", guest, "state", state);
+}
+
+static bool follows_marks(const struct site_change *c)
+{
+	return c->command.n &&
+	       (c->starts || !strcmp(c->kind, "backup") || !strcmp(c->kind, "backup-job"));
+}
+
+/* Guests are held back or released once they are defined, and before any start or backup. */
+static void add_mark(struct recovery *r, const char *guest, bool pending)
+{
+	const json_t *here = cli_member(json_object_get(r->present, "guests"), "name", guest);
+	struct site_change mark, *v;
+	size_t at = 0;
+
+	if (pending == !strcmp(cli_str(here, "recovery"), "pending"))
+		return;
+	mark = *recovery_note(r, SITE_CHANGE, "guest", guest,
+			      pending ? "held back: no start and no backup until it is restored"
+				      : "no longer held back");
+	vec_push(&mark.command, mem_strdup(pending ? "hold back" : "release"));
+	vec_push(&mark.command, mem_strdup("guest"));
+	mark.calls = json_pack("[[i, o]]", METHOD_GUEST_RECOVERY,
+			       state_params(guest, pending ? "pending" : "none"));
+	v = r->notes.v;
+	while (at + 1 < r->notes.n && !follows_marks(&v[at]))
+		at++;
+	memmove(&v[at + 1], &v[at], (r->notes.n - 1 - at) * sizeof(*v));
+	v[at] = mark;
+}
+
+/* From now on the guests are this cluster's, whatever the old configuration says of them. */
+static int mark_done(const struct recovery *r)
+{
+	const char *guest;
+	json_t *state;
+	int ret = 0;
+
+	json_object_foreach(r->states, guest, state) {
+		_cleanup_(reply_clear) struct reply reply = { 0 };
+
+		if (ret == 0 && !strcmp(json_string_value(state), "done"))
+			ret = cli_call(r->cli, METHOD_GUEST_RECOVERY, state_params(guest, "done"),
+				       &reply);
+	}
+	return ret;
+}
+
 /* Appends the site's changes to the notes. */
 static int plan_changes(struct recovery *r, const char *directory, struct reply *ret_stamp)
 {
@@ -101,7 +153,8 @@ static int plan_changes(struct recovery *r, const char *directory, struct reply 
 	_cleanup_(site_clear) struct site site = { .restores = r->restores };
 	int ret = site_write(r->cli, directory, files) ?: site_read(r->cli, directory, &site);
 	struct site_change *c;
-	const json_t *guest;
+	const json_t *guest, *state;
+	const char *name;
 	size_t i;
 
 	if (ret)
@@ -113,7 +166,16 @@ static int plan_changes(struct recovery *r, const char *directory, struct reply 
 			keep_key(r, c);
 	json_array_foreach(json_object_get(r->configuration, "guests"), i, guest)
 		add_manager(r, guest);
+	json_object_foreach(r->states, name, state)
+		add_mark(r, name, !strcmp(json_string_value(state), "pending"));
 	return ret;
+}
+
+static bool is_adopted(const struct recovery *r, const json_t *repository)
+{
+	return cli_int(cli_member(json_object_get(r->present, "repositories"), "name",
+				  cli_str(repository, "name")),
+		       "adopted_us");
 }
 
 static void name_next_steps(const struct recovery *r)
@@ -129,7 +191,7 @@ static void name_next_steps(const struct recovery *r)
 		return;
 	}
 	json_array_foreach(json_object_get(r->configuration, "repositories"), i, repository)
-		if (!r->is_own && !cli_bool(repository, "read_only"))
+		if (!r->is_own && !cli_bool(repository, "read_only") && !is_adopted(r, repository))
 			cli_say(r->cli,
 				"retention leaves the old cluster's backups alone until you run "
 				"`domus repository adopt %s`",
@@ -192,6 +254,9 @@ static int restore(struct recovery *r)
 	waitpid(remover, NULL, 0);
 	if (ret || cli_flag(r->cli, OPT_DRY_RUN))
 		return ret;
+	ret = mark_done(r);
+	if (ret)
+		return ret;
 	if (count_left_out(&r->notes))
 		return cli_error(r->cli, 1,
 				 "cluster restore: what is marked with * is not restored%s",
@@ -205,7 +270,8 @@ int cluster_restore(struct cli *cli)
 	_cleanup_(recovery_clear) struct recovery r = { .cli = cli,
 							.old_is_off = cli_flag(
 								cli, OPT_OLD_CLUSTER_IS_OFF),
-							.restores = json_object() };
+							.restores = json_object(),
+							.states = json_object() };
 
 	return fetch_cluster(&r)                                   ?:
 	       recovery_read(&r, cli_str(r.present, "cluster_id")) ?:

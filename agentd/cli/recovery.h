@@ -18,19 +18,21 @@ struct recovery {
 	char file[PATH_MAX];      /* of the stored configuration */
 	json_t *stored;           /* owned; that file */
 	json_t *configuration;    /* of @stored; the plan edits it */
+	const json_t *given;      /* of @configuration: the repository in @directory, or NULL */
 	json_t *secrets;          /* owned; NULL: it has none, or they cannot be read */
 	json_t *present;          /* owned; this cluster's configuration */
 	json_t *volumes;          /* owned; this cluster's, as volume.list gives them */
 	char node[64];            /* that runs the command */
 	struct backup_view view;  /* all backups that this node can read */
 	json_t *restores;         /* owned; see struct site */
+	json_t *states;           /* owned; guest -> the recovery state that it gets */
 	site_changes notes;       /* what is left out, and what else the operator has to know */
 };
 
 /* recovery_read.c: chooses the file, and checks it with the passphrase. Fills all up to r->secrets. */
 int recovery_read(struct recovery *r, const char *own_cluster);
-/* The id in the mark of the directory @path, as a new string; NULL: it has none. Blocks. */
-json_t *recovery_mark(const char *path);
+/* The id in the mark of the directory @path, as a new string; NULL: it has none, or @ret_err is set. Blocks. */
+json_t *recovery_mark(const char *path, struct err *ret_err);
 
 /* recovery_plan.c: edits r->configuration, and changes nothing else. */
 int recovery_plan(struct recovery *r);

@@ -56,21 +56,51 @@ static void move_schedules(struct recovery *r, const char *from)
 	}
 }
 
+/* A repository gets a new mark when its old one is lost. Then its path tells, or that it is the only one. */
+static const json_t *find_given(const struct recovery *r, const json_t *mark)
+{
+	const json_t *all = json_object_get(r->configuration, "repositories"), *repository;
+	const json_t *found = cli_member(all, "id", json_string_value(mark) ?: "");
+	size_t i;
+
+	json_array_foreach(all, i, repository)
+		if (!found && repository_same_path(cli_str(repository, "path"), r->directory))
+			found = repository;
+	return found ?: json_array_size(all) == 1 ? json_array_get(all, 0) : NULL;
+}
+
+/* A repository is taken as read-only first, which needs its mark. */
+static void check_mark(struct recovery *r)
+{
+	struct err err = { 0 };
+	json_auto_t *mark = recovery_mark(r->directory, &err);
+	const char *name;
+
+	r->given = find_given(r, mark);
+	name = r->given ? cli_str(r->given, "name") : "NAME";
+	if (err.code)
+		recovery_note(r, SITE_OBSTACLE, "repository", name, "%s", err.text);
+	else if (!mark)
+		recovery_note(r, SITE_OBSTACLE, "repository", name,
+			      "%s has lost its mark\n"
+			      "for a new one, run `domus repository create %s %s --force`%s",
+			      r->directory, name, r->directory,
+			      r->old_is_off ? "" : " in the cluster that still uses it");
+}
+
 /* The directory of the command may be mounted elsewhere than it was. */
 static bool plan_repository(struct recovery *r, json_t *repository)
 {
-	json_auto_t *given = recovery_mark(r->directory),
-		    *there = recovery_mark(cli_str(repository, "path"));
-	const json_t *id = json_object_get(repository, "id"),
-		     *here = present(r, "repositories", repository);
+	json_auto_t *there = recovery_mark(cli_str(repository, "path"), NULL);
+	const json_t *here = present(r, "repositories", repository);
 
-	if (!json_equal(id, given) && !json_equal(id, there)) {
+	if (repository != r->given && !json_equal(json_object_get(repository, "id"), there)) {
 		recovery_note(r, SITE_DIFFERS, "repository", cli_str(repository, "name"),
 			      "it is not in %s, and is left out with its backups and jobs",
 			      cli_str(repository, "path"));
 		return false;
 	}
-	if (json_equal(id, given)) {
+	if (repository == r->given) {
 		move_schedules(r, cli_str(repository, "path"));
 		json_object_set_new(repository, "path", json_string(r->directory));
 	}
@@ -90,6 +120,7 @@ static void gather_backups(struct recovery *r)
 
 	backup_view_begin(r->cli, &r->view);
 	r->view.direct = true;
+	check_mark(r);
 	filter(r, r->configuration, "repositories", plan_repository);
 	read_backups(r, r->directory);
 	json_array_foreach(json_object_get(r->configuration, "guests"), i, guest)
@@ -224,9 +255,10 @@ static bool has_other_data(struct recovery *r, const json_t *guest, const json_t
 		recovery_note(r, SITE_DIFFERS, "guest", name,
 			      "its disk %s/%s %s, and stays\n"
 			      "for the old cluster's newest data, stop the guest and run `domus "
-			      "backup restore %s %s --in %s`",
+			      "backup restore %s %s --in %s`\n"
+			      "to keep that disk instead, run `domus guest start %s --force`",
 			      v.pool, v.name, why.text, name, cli_str(backup, "id"),
-			      cli_str(backup, "place"));
+			      cli_str(backup, "place"), name);
 		return true;
 	}
 	return false;
@@ -283,10 +315,13 @@ static bool plan_guest(struct recovery *r, json_t *guest)
 			      "rename that and its volumes, and run this command again");
 		return false;
 	}
+	if (!r->is_own && !strcmp(cli_str(here, "recovery"), "done"))
+		return false;
 	whole = drop_missing(r, spec);
 	if (!whole)
 		recovery_note(r, SITE_DIFFERS, "guest", name,
 			      "it lacks a volume, and is not started");
+	plan_schedule(r, guest, whole);
 	keeps_spec = here && !gains_volume(r, spec, here);
 	if (!r->is_own &&
 	    has_other_data(r, guest, json_object_get(keeps_spec ? here : guest, "spec")))
@@ -295,7 +330,8 @@ static bool plan_guest(struct recovery *r, json_t *guest)
 		recovery_note(r, SITE_OTHER, "program", cli_str(spec, "kernel"),
 			      "the host's file that guest %s boots%s%s", name,
 			      *cli_str(spec, "initrd") ? ", with " : "", cli_str(spec, "initrd"));
-	plan_schedule(r, guest, whole);
+	if (r->old_is_off && !r->is_own)
+		json_object_set_new(r->states, name, json_string(whole ? "done" : "pending"));
 	if (!r->old_is_off || !whole || strcmp(cli_str(guest, "desired"), "running") != 0)
 		json_object_del(guest, "desired");
 	if (here || !has_origin(r, json_object_get(guest, "template")))

@@ -14,13 +14,13 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-json_t *recovery_mark(const char *path)
+json_t *recovery_mark(const char *path, struct err *ret_err)
 {
 	json_auto_t *request = json_pack("{s:s, s:s, s:b}", "action", "mark", "path", path,
 					 "read_only", 1),
 		    *result = NULL;
 
-	request_run(request, &result, NULL);
+	request_run(request, &result, ret_err);
 	return json_incref(json_object_get(result, "id"));
 }
 
@@ -70,7 +70,7 @@ static json_int_t adopted_us(const json_t *file, const json_t *mark)
 /* Adopting a cluster's backups was the operator's word that it is gone. */
 static void drop_adopted(const struct recovery *r, int root, json_t *found)
 {
-	json_auto_t *mark = recovery_mark(r->directory);
+	json_auto_t *mark = recovery_mark(r->directory, NULL);
 	json_int_t last = 0;
 	json_t *one;
 	size_t i;

@@ -170,7 +170,13 @@ void site_mind_start(struct site_plan *p, const json_t *guest)
 	const json_t *repository;
 	size_t i;
 
-	json_array_foreach(*uuid && !p->site->restores ? p->repositories : NULL, i, repository)
+	if (p->site->restores)
+		return;
+	if (!strcmp(cli_str(guest, "recovery"), "pending"))
+		site_add(p, SITE_OBSTACLE, "guest", name,
+			 "it is not restored yet\n"
+			 "run `domus cluster restore` again to see what it lacks");
+	json_array_foreach(*uuid ? p->repositories : NULL, i, repository)
 		if (has_drill_backup(p, repository, uuid))
 			site_add(p, SITE_OBSTACLE, "guest", name,
 				 "it may still run in the cluster that owns repository %s\n"
@@ -224,26 +230,37 @@ static const char *why_worse(const json_t *volume, const json_t *present)
 	return cli_int(present, "created") ? "is older" : "may be older";
 }
 
-static bool mind_swap(struct site_plan *p, const struct guest_spec *now,
-		      const struct guest_spec *wanted, const struct spec_disk *added)
+/* Whether @added would take the place of the better disk @d. */
+static bool mind_swap_of(struct site_plan *p, const struct guest_spec *now,
+			 const struct guest_spec *wanted, const struct spec_disk *d,
+			 const struct spec_disk *added)
 {
-	const struct spec_disk *d;
+	const char *why = why_worse(site_volume(p, added), site_volume(p, d));
 
-	for (size_t i = 0; (d = spec_volume(now, i)); i++) {
-		const char *why = why_worse(site_volume(p, added), site_volume(p, d));
+	if (is_cd(now, d) || spec_drive_with(wanted, d->pool, d->volume) || !why)
+		return false;
+	site_add(p, SITE_OBSTACLE, "guest", now->name,
+		 "its disk %s/%s would be swapped for %s/%s, which %s\n"
+		 "to keep the disk, correct %s.json; `domus guest export %s` prints the present "
+		 "definition\n"
+		 "to swap it, run `domus guest disk remove %s %s/%s` first",
+		 d->pool, d->volume, added->pool, added->volume, why, now->name, now->name,
+		 now->name, d->pool, d->volume);
+	return true;
+}
 
-		if (is_cd(now, d) || spec_drive_with(wanted, d->pool, d->volume) || !why)
-			continue;
-		site_add(p, SITE_OBSTACLE, "guest", now->name,
-			 "its disk %s/%s would be swapped for %s/%s, which %s\n"
-			 "to keep the disk, write \"%s\" into %s.json; `domus guest export %s` "
-			 "prints "
-			 "the file\n"
-			 "to swap it, run `domus guest disk remove %s %s/%s` first",
-			 d->pool, d->volume, added->pool, added->volume, why, d->volume, now->name,
-			 now->name, now->name, d->pool, d->volume);
+/* The disk in the same position is named first. */
+static bool mind_swap(struct site_plan *p, const struct guest_spec *now,
+		      const struct guest_spec *wanted, size_t position)
+{
+	const struct spec_disk *added = spec_volume(wanted, position),
+			       *d = spec_volume(now, position);
+
+	if (d && mind_swap_of(p, now, wanted, d, added))
 		return true;
-	}
+	for (size_t i = 0; (d = spec_volume(now, i)); i++)
+		if (mind_swap_of(p, now, wanted, d, added))
+			return true;
 	return false;
 }
 
@@ -281,7 +298,7 @@ void site_mind_edit(struct site_plan *p, const json_t *guest, const struct guest
 		const json_t *volume = site_volume(p, d), *backup;
 
 		if (!volume || is_cd(wanted, d) || spec_drive_with(now, d->pool, d->volume) ||
-		    mind_swap(p, now, wanted, d))
+		    mind_swap(p, now, wanted, i))
 			continue;
 		backup = will_be_empty(volume) ? find_backup(p, now->name, d->volume) : NULL;
 		if (backup)

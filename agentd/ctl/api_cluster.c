@@ -196,6 +196,7 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 	api_levels_alarms(engine_model(api->engine), j);
 	api_backup_alarms(api, j);
 	api_backup_job_alarms(engine_model(api->engine), j);
+	api_recovery_alarms(engine_model(api->engine), j);
 	api_repository_alarms(engine_model(api->engine), j);
 	api_alert_alarms(engine_model(api->engine), j);
 	api_copies_alarms(engine_model(api->engine), j);

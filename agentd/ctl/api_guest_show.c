@@ -100,6 +100,8 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 	api_node_json(j, "node", m, g->owner.node);
 	api_ready_json(j, g);
 	jsonw_kv_str(j, "reason", last ? last->text : "");
+	if (g->recovery)
+		jsonw_kv_str(j, "recovery", recovery_state_text(g->recovery));
 	jsonw_kv_str(j, "resource", g->resource.name[0] ? g->resource.name : NULL);
 	jsonw_kv_i64(j, "since_us", last ? last->time_us : 0);
 	jsonw_kv_str(j, "state", state);

@@ -150,6 +150,7 @@ void api_repository_alarms(const struct model *m, struct jsonw *j);
 void api_interrupt_export(struct api *api, const char *pool, const char *name);
 /* api_backup_job.c: the key "without_backups", once there is a job. */
 void api_uncovered_json(const struct model *m, struct jsonw *j);
+void api_recovery_alarms(const struct model *m, struct jsonw *j);
 void api_backup_job_alarms(const struct model *m, struct jsonw *j);
 /* api_restore.c: adds to CMD_GUEST_RESTORE what is not its definition. */
 int api_restore_complete(const struct call *call, struct command *c, struct err *ret_err);

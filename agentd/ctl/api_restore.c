@@ -103,3 +103,27 @@ int api_restore_complete(const struct call *call, struct command *c, struct err 
 	return params_each(p->params, take_swap, c, ret_err)
 		       ?: params_each(p->facts, take_fact, c, ret_err);
 }
+
+void api_guest_recovery(void *ctx, struct call *call)
+{
+	struct command c = api_command(ctx, call, CMD_GUEST_RECOVERY);
+
+	STRCPY(c.detail, call->params.to);
+	if (api_guest(ctx, call))
+		api_order(ctx, call, &c);
+}
+
+void api_recovery_alarms(const struct model *m, struct jsonw *j)
+{
+	struct name_list pending = { 0 };
+	struct map_iter it = { 0 };
+	const struct guest *g;
+
+	while ((g = map_next(m->guests, &it)))
+		if (g->recovery == RECOVERY_PENDING)
+			names_add(&pending, g->name);
+	if (pending.n)
+		jsonw_str(j,
+			  SAY("not restored yet, and so not backed up: ", names_line(&pending).text,
+			      "; `domus cluster restore` names what each lacks"));
+}

@@ -360,6 +360,11 @@ METHOD(GUEST_RESTORE, guest_restore, "guest.restore", ROOT,
        MAY(OBJECT, facts), MAY_AS(OBJECT, "schedule", data), MAY_AS(NAME, "template", from),
        MAY_NUMBER(version, 0, UINT32_MAX), MAY_NUMBER_AS("revision", index, 0, INT64_MAX),
        MAY(TEXT, cpu), MAY(BOOL, force), MAY(BOOL, dry_run))
+METHOD(GUEST_RECOVERY, guest_recovery, "guest.recovery", ROOT,
+       "state: none, pending or done, which GUEST then has as recovery. A pending guest starts "
+       "only "
+       "with force, and is not backed up. A cluster restore leaves one that is done alone",
+       NEEDS(NAME, name), NEEDS_AS(NAME, "state", to))
 
 METHOD(BACKUP_JOB_LIST, backup_job_list, "backup.job.list", READ,
        "[{the parameters of backup.job.set, next_us, verify_us, damaged, covers:[{name, due_us, "

@@ -130,7 +130,9 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 - A volume that still lies in its pool is adopted as it is. The others come from their guests' newest backups, or are left out. No volume is created empty.
 - A guest that lacks a volume is defined without it, and is not started. The exit status is 1 then.
 - Guests, volumes, alerts and fence devices that this cluster has already stay as they are. Rules and facts are set.
-- A guest is not started if this cluster has given it an empty disk, a clone, or an older backup than the newest. The plan names the restore that corrects it.
+- A guest is not started if this cluster has given it an empty disk, a clone, an image, or an older backup than the newest. The plan names the restore that corrects it.
+- Such guests are held back: they get no backup that could hide the right one, *status* names them, and a start is refused. A restore ends that. *guest start --force* accepts the present disks instead.
+- Once a run with *--old-cluster-is-off* has ended, further runs leave the guests that it has brought back alone.
 - Facts and fence devices go to the nodes of the same names.
 - A failure does not stop the other steps. Run the command again to go on.
 

@@ -40,8 +40,13 @@ static int read_mark(const char *path, char ret[static ID_TEXT_SIZE], struct err
 		return err_set(ret_err, -EIO, "%s: %s", path, strerror(errno));
 	n = read(fd, text, sizeof(text) - 1);
 	close(fd);
-	if (n < 0 || id_parse(text, &id) < 0)
+	if (n < 0)
 		return err_set(ret_err, -EIO, "%s cannot be read", json_string_value(file));
+	if (id_parse(text, &id) < 0)
+		return err_set(ret_err, -EIO,
+			       "%s is damaged; delete it, and run `domus repository create` with "
+			       "--force for a new one",
+			       json_string_value(file));
 	id_text(&id, ret);
 	return 0;
 }

@@ -76,40 +76,14 @@ static int check_reach(const struct model *m, const struct guest *g, struct err 
 int apply_backup_create(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
-	int rc = g ? check_reach(m, g, ret_err) ?: check_place(m, g, c, ret_err) : -ENOENT;
+	int rc = g ? restore_check_done(g, ret_err) : -ENOENT;
 
+	rc = rc ?: check_reach(m, g, ret_err) ?: check_place(m, g, c, ret_err);
 	if (rc < 0)
 		return rc;
 	if (g->backups->wanted)
 		return err_set(ret_err, -EBUSY, "a backup of %s is under way", g->name);
 	want(m, g, c, c->text[0] ? c->text : g->backups->place, "");
-	order_stopped(m, g);
-	return 0;
-}
-
-static bool has_data(const struct model *m, const struct guest *g)
-{
-	return backup_held(m, g, 0) && g->install.phase != INSTALL_WAITING &&
-	       g->install.phase != INSTALL_RUNNING;
-}
-
-int apply_backup_due(struct model *m, const struct command *c, struct err *ret_err)
-{
-	struct guest *g = model_guest(m, c->name);
-
-	if (g && backup_is_due(m, g, m->time_us)) {
-		struct backup_due next = backup_next(m, g);
-		struct backup_turn *turn = backup_turn(g, next.job);
-
-		if (turn && !has_data(m, g)) {
-			turn->due_us = backup_job_next(backup_job_named(m, next.job), m->time_us);
-			turn->retry_us = 0;
-			return 0;
-		}
-		want(m, g, c, next.path, next.job);
-	}
-	if (!g || !g->backups || !g->backups->wanted)
-		return err_set(ret_err, -ESTALE, "no backup of %s is due", c->name);
 	order_stopped(m, g);
 	return 0;
 }
@@ -206,6 +180,46 @@ static void settle(const struct model *m, struct guest *g, bool again)
 	b->overdue = b->overdue && backup_is_overdue(g, m->time_us);
 }
 
+static int fail(struct model *m, struct guest *g, const char *why)
+{
+	struct backups *b = g->backups;
+
+	STRCPY(b->failed, why);
+	settle(m, g, true);
+	alert_raise(m, ALERT_BACKUP_FAILED, g->name, SAY("its backup failed ", b->failed));
+	event_add(m, g->name, SAY("its backup failed ", b->failed));
+	return 0;
+}
+
+static bool has_data(const struct model *m, const struct guest *g)
+{
+	return backup_held(m, g, 0) && g->install.phase != INSTALL_WAITING &&
+	       g->install.phase != INSTALL_RUNNING;
+}
+
+int apply_backup_due(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = model_guest(m, c->name);
+
+	if (g && backup_is_due(m, g, m->time_us)) {
+		struct backup_due next = backup_next(m, g);
+		struct backup_turn *turn = backup_turn(g, next.job);
+
+		if (turn && !has_data(m, g)) {
+			turn->due_us = backup_job_next(backup_job_named(m, next.job), m->time_us);
+			turn->retry_us = 0;
+			return 0;
+		}
+		want(m, g, c, next.path, next.job);
+		if (g->recovery == RECOVERY_PENDING)
+			return fail(m, g, "since it is not restored yet");
+	}
+	if (!g || !g->backups || !g->backups->wanted)
+		return err_set(ret_err, -ESTALE, "no backup of %s is due", c->name);
+	order_stopped(m, g);
+	return 0;
+}
+
 int apply_backup_cancel(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
@@ -229,21 +243,17 @@ int apply_report_backup(struct model *m, const struct command *c, struct err *re
 	if (!b || !b->wanted || b->wanted != c->operation)
 		return err_set(ret_err, -ESTALE, "that backup of %s is not wanted any more",
 			       c->name);
-	STRCPY(b->failed, c->ok ? "" : SAY("on ", model_node_name(m, c->node), ": ", c->text));
-	if (c->ok) {
-		STRCPY(b->last, c->detail);
-		STRCPY(b->last_in, b->to);
-		b->fulfilled = b->wanted;
-	}
-	if (c->ok && !b->due_us)
-		STRCPY(b->place, b->to);
-	settle(m, g, !c->ok);
 	if (!c->ok)
-		alert_raise(m, ALERT_BACKUP_FAILED, g->name, SAY("its backup failed ", b->failed));
-	event_add(m, g->name,
-		  c->ok ? SAY("has the backup ", b->last, " in ", b->to)
-			: SAY("its backup failed ", b->failed));
-	if (m->level >= 9 && c->ok && c->text[0])
+		return fail(m, g, SAY("on ", model_node_name(m, c->node), ": ", c->text));
+	b->failed[0] = '\0';
+	STRCPY(b->last, c->detail);
+	STRCPY(b->last_in, b->to);
+	b->fulfilled = b->wanted;
+	if (!b->due_us)
+		STRCPY(b->place, b->to);
+	settle(m, g, false);
+	event_add(m, g->name, SAY("has the backup ", b->last, " in ", b->to));
+	if (m->level >= 9 && c->text[0])
 		event_add(m, g->name, SAY(c->text));
 	return 0;
 }

@@ -187,11 +187,40 @@ int apply_guest_restore(struct model *m, const struct command *c, struct err *re
 			template_note_origin(m, g, c->from, c->epoch);
 			backup_restore_schedule(m, g, c);
 		}
+		if (g->recovery == RECOVERY_PENDING)
+			g->recovery = RECOVERY_NONE;
 		backup_jobs_follow(m, g);
 		guest_note(m, g, apply_wanted(c, SAY("restored from backup ", c->detail)).text);
 	}
 	vec_free(&all);
 	return rc;
+}
+
+int apply_guest_recovery(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = apply_find_guest(m, c->name, ret_err);
+	enum recovery_state state = recovery_state_parse(c->detail);
+
+	if (!g)
+		return -ENOENT;
+	if (state == RECOVERY_STATE_INVALID)
+		return err_set(ret_err, -EINVAL, "the state is none, pending or done");
+	if (state == RECOVERY_PENDING && g->recovery != state)
+		guest_note(m, g, apply_wanted(c, "waits for its restore").text);
+	else if (g->recovery == RECOVERY_PENDING && state != RECOVERY_PENDING)
+		guest_note(m, g, apply_wanted(c, "waits for no restore any more").text);
+	g->recovery = state;
+	return 0;
+}
+
+int restore_check_done(const struct guest *g, struct err *ret_err)
+{
+	if (g->recovery != RECOVERY_PENDING)
+		return 0;
+	return err_set(ret_err, -EBUSY,
+		       "%s is not restored yet; run `domus cluster restore` again to see what it "
+		       "lacks, or accept its present disks with `domus guest start --force`",
+		       g->name);
 }
 
 void restore_renamed(struct model *m, struct volume *v, const struct command *c)

@@ -157,6 +157,18 @@ static int want_running(struct model *m, struct guest *g, const struct command *
 	return 0;
 }
 
+/* --force accepts its disks as they are. */
+static int want_unrestored(struct model *m, struct guest *g, const struct command *c, struct err *ret_err)
+{
+	int rc = !c->ok && is_down(g) ? restore_check_done(g, ret_err) : want_running(m, g, c, ret_err);
+
+	if (rc == 0 && c->ok) {
+		g->recovery = RECOVERY_DONE;
+		guest_note(m, g, apply_wanted(c, "keeps its present disks, without a restore").text);
+	}
+	return rc;
+}
+
 static int want_stopped(struct model *m, struct guest *g, const struct command *c,
 			struct err *ret_err)
 {
@@ -204,6 +216,8 @@ int apply_guest_want(struct model *m, const struct command *c, struct err *ret_e
 		return err_set(ret_err, -EINVAL, "guest %s: no such wish", c->name);
 	if (apply_check_manager(g, c, ret_err) < 0)
 		return -EBUSY;
+	if (c->desired == DESIRED_RUNNING && g->recovery == RECOVERY_PENDING)
+		return want_unrestored(m, g, c, ret_err);
 	return wants[c->desired](m, g, c, ret_err);
 }
 

@@ -58,6 +58,14 @@ def test_a_drill_and_then_the_real_thing(own):
     plan = own.ask(*RESTORE, "--dry-run")["changes"]
     assert {change["name"] for change in plan if change["kind"] == "program"} == {"/bin/true", "fence_lab"} and not own.ask("pool", "list")
 
+    mark = directory / ".domus-repository"
+    sound = mark.read_text()
+    mark.write_text("garbage")
+    assert "is damaged" in say(own, *RESTORE).stdout
+    mark.unlink()
+    assert "has lost its mark" in say(own, *RESTORE).stdout and not own.ask("pool", "list")
+    mark.write_text(sound)
+
     files = sorted(directory.rglob("*"))
     own.ask(*RESTORE, timeout=300)
     assert {guest["desired"] for guest in own.ask("guest", "list")} == {"stopped"}
@@ -103,10 +111,17 @@ def test_no_guest_starts_on_other_data_than_its_newest_backup(own):
     done = say(own, *RESTORE, "--old-cluster-is-off")
     assert done.returncode == 1 and "is from the older backup" in done.stdout and "is a clone" in done.stdout
     assert {guest["name"]: guest["desired"] for guest in own.ask("guest", "list")} == {"app": "stopped", "db": "running", "web": "stopped"}
+    assert "the backups of app, web failed" in refusal(lambda: own.ask("backup", "job", "run", "nightly")).text
+    assert len(list((directory / "db").iterdir())) > 1 and max((directory / "web").iterdir()) == newest
+    for words in (("guest", "start", "web"), ("backup", "create", "web")):
+        assert "not restored yet" in refusal(lambda: own.ask(*words)).text
+    assert "it is not restored yet" in say(own, "diff", "/srv/site").stdout and "app, web" in " ".join(own.ask("status")["alarms"])
+    own.ask("guest", "destroy", "db")
     for hint in re.findall(r"`domus (backup restore .*)`", done.stdout):
         own.ask(*hint.split())
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
     assert {name: disks.seen_by(name) for name in RUNNING} == {**MARKERS, "web": ["after the drill"]}
+    assert [own.guest(name)["desired"] for name in RUNNING] == ["running", "stopped", "running"]
 
     own.ask("repository", "adopt", "nas", "--yes")
     cluster_id = own.ask("ledger", "status")["cluster_id"]
@@ -118,7 +133,7 @@ def test_no_guest_starts_on_other_data_than_its_newest_backup(own):
 def test_a_guest_that_was_restored_into_another_pool_stays_there(own):
     directory = build_site(own)
     own.ask("backup", "create", "web")
-    older, newer = sorted(backup.name for backup in (directory / "web").iterdir())
+    older = min((directory / "web").iterdir()).name
     lose_cluster(own, ("nas", "passphrase"))
     own.ask(*RESTORE, timeout=300)
     (own.lab.folder / "srv/other").mkdir()
@@ -128,10 +143,9 @@ def test_a_guest_that_was_restored_into_another_pool_stays_there(own):
     assert done.returncode == 1 and f"its disk other/web is from the older backup {older}" in done.stdout, done
     assert own.guest("web")["desired"] == "stopped"
 
-    own.ask("backup", "restore", "web", newer, "--pool", "other")
-    own.ask("volume", "delete", "default/web")
+    own.ask("guest", "start", "web", "--force")
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
-    assert own.wait_guest("web", state="running")["spec"]["disks"][0]["pool"] == "other"
+    assert own.guest("web")["spec"]["disks"][0]["pool"] == "other" and own.ask("backup", "create", "web")
 
 
 def test_what_has_survived_is_adopted(own):
@@ -153,7 +167,9 @@ def test_one_damaged_backup_keeps_no_other_guest_down(own):
     own.ask("backup", "create", "db")
     older, newer = sorted((directory / "db").iterdir())
     (newer / "disk1.qcow2").write_bytes(b"")
+    (directory / ".domus-repository").unlink()
     lose_cluster(own, ("nas", "passphrase"))
+    own.ask(*re.search(r"`domus (repository create .*)`", say(own, *RESTORE, "--old-cluster-is-off").stdout)[1].split())
     done = say(own, *RESTORE, "--old-cluster-is-off")
     assert done.returncode == 1 and f"{newer.name}, is damaged" in done.stdout
     assert {guest["name"]: guest["state"] for guest in own.ask("guest", "list")} == {"app": "running", "db": "stopped", "web": "running"}
@@ -186,6 +202,22 @@ def test_a_cluster_takes_its_own_earlier_configuration(own):
     own.ask("guest", "delete", "web", "--disks", "--yes")
     done = say(own, *RESTORE, "--configuration", f"/srv/nas/{earlier}", "--old-cluster-is-off")
     assert done.returncode == 0 and is_back(own), done.stdout
+
+
+def test_templates_come_back_after_lost_storage(own):
+    directory = build_site(own)
+    own.ask("guest", "destroy", *RUNNING)
+    for entry in (own.lab.folder / "srv/domus").iterdir():
+        shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
+    own.ask("pool", "accept", "default", "--yes")
+    for name in RUNNING:
+        own.ask("backup", "restore", name)
+    earlier = max(directory.glob(".domus/*/2*.json")).relative_to(directory)
+    own.ask("template", "delete", "gold")
+    own.ask(*RESTORE, "--configuration", f"/srv/nas/{earlier}", timeout=300)
+    own.ask("template", "instance", "gold", "new")
+    assert Disks(own).seen_by("new") == ["template 1"] and {name: Disks(own).seen_by(name) for name in RUNNING} == MARKERS
+    assert not own.ask("backup", "job", "show", "nightly")["disabled"] and not own.ask("repository", "show", "nas")["read_only"]
 
 
 def test_own_disks_and_further_fence_devices_come_back(own):

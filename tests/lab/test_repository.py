@@ -153,7 +153,7 @@ def test_new_storage_for_a_repository_needs_force(cluster, nas):
     try:
         (directory / ".domus-repository").write_text("damaged")
         refused = refusal(lambda: cluster.ask("repository", "create", "inside", "/srv/domus/inside")).text
-        assert "cannot be read" in refused and "--force" not in refused
+        assert "is damaged; delete it" in refused and "mount" not in refused
         (directory / ".domus-repository").unlink()
         assert "--force" in refusal(lambda: cluster.ask("repository", "create", "inside", "/srv/domus/inside")).text
         assert not (directory / ".domus-repository").exists()

@@ -116,6 +116,7 @@ static void fill_guest(struct model *m)
 	vec_push(&g->backups->turns, (struct backup_turn){ "job", 1, 1 });
 	vec_push(&g->backups->former, (struct former_name){ "old" });
 	g->downtime.kind = DOWNTIME_DOWN;
+	g->recovery = RECOVERY_PENDING;
 	fill_memories(g);
 	EMPTY(g->snapshots);
 	vec_push(&g->snapshots, (struct guest_snapshot){ "s1", 4, filled_definition(g) });
