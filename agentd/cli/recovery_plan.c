@@ -238,6 +238,19 @@ static struct line why_not_restored(const json_t *volume, const json_t *backup)
 	return why;
 }
 
+static bool is_pending(const json_t *guest)
+{
+	return !strcmp(cli_str(guest, "recovery"), "pending");
+}
+
+static bool is_adopted(const struct recovery *r, const struct volume_name *v)
+{
+	const json_t *volume = volume_find(r->volumes, v);
+
+	return volume ? !*cli_str(volume, "made_from")
+		      : !json_object_get(r->restores, SAY(v->pool, "/", v->name));
+}
+
 static bool has_other_data(struct recovery *r, const json_t *guest, const json_t *spec)
 {
 	json_auto_t *volumes = definition_volumes(spec);
@@ -250,6 +263,9 @@ static bool has_other_data(struct recovery *r, const json_t *guest, const json_t
 		const json_t *volume = volume_find(r->volumes, &v);
 		struct line why = why_not_restored(volume, backup);
 
+		if (!why.text[0] && is_pending(guest) && is_in_backup(backup, &v) &&
+		    is_adopted(r, &v))
+			STRCPY(why.text, "was not restored yet when its cluster was lost");
 		if (!why.text[0] || cli_bool(volume, "read_only"))
 			continue;
 		recovery_note(r, SITE_DIFFERS, "guest", name,

@@ -54,9 +54,9 @@ void backup_note_rename(const struct model *m, struct guest *g, const char *old_
 /* Whether backups_raise_overdue would raise an alert at that time. */
 bool backups_newly_overdue(const struct model *m, int64_t now_us);
 void backups_raise_overdue(struct model *m);
-/* apply_restore.c: the report @c is about a task with stored_as. */
-/* -EBUSY while a cluster restore holds the guest back. */
+/* apply_restore.c: -EBUSY while a cluster restore holds the guest back. */
 int restore_check_done(const struct guest *g, struct err *ret_err);
+/* The report @c is about a task with stored_as. */
 void restore_renamed(struct model *m, struct volume *v, const struct command *c);
 /* The volume whose data still has this name in the pool, after a restore; or NULL. */
 const struct volume *restore_data_under(const struct model *m, const char *pool, const char *name);

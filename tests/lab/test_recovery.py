@@ -148,6 +148,21 @@ def test_a_guest_that_was_restored_into_another_pool_stays_there(own):
     assert own.guest("web")["spec"]["disks"][0]["pool"] == "other" and own.ask("backup", "create", "web")
 
 
+def test_a_guest_stays_held_back_through_a_second_loss(own):
+    directory = build_site(own)
+    own.ask("backup", "create", "web")
+    lose_cluster(own, ("nas", "passphrase"))
+    own.ask(*RESTORE, timeout=300)
+    own.ask("backup", "restore", "web", min((directory / "web").iterdir()).name)
+    assert say(own, *RESTORE, "--old-cluster-is-off").returncode == 1
+    own.ask("repository", "adopt", "nas", "--yes")
+    await_stored(own, directory, lambda stored: stored["repositories"][0]["adopted_us"])
+    lose_cluster(own, ("nas", "passphrase", "domus"))
+    done = say(own, *RESTORE, "--old-cluster-is-off")
+    assert done.returncode == 1 and "default/web was not restored yet" in done.stdout, done
+    assert {guest["name"]: guest["recovery"] for guest in own.ask("guest", "list")} == {"app": "done", "db": "done", "web": "pending"}
+
+
 def test_what_has_survived_is_adopted(own):
     directory = build_site(own)
     own.ask("guest", "destroy", *RUNNING)
