@@ -108,8 +108,8 @@ After *cont* and *resume_source* the QEMU driver announces the guest's MAC addre
 
 A peer that falls silent (a cut cable sends no word) is noticed in three ways: the deadline of *send*; three seconds in
 the last pass, in which the guest stands still; and *cancel_send*. QEMU sends the last pass with its main lock held and then
-hears no command but *yank*, which its monitor's own thread carries out. So this driver cancels first and yanks
-0.3 seconds later.
+hears no command but *yank*, which its monitor's own thread carries out. This driver yanks first, and cancels only
+0.3 seconds later: a *migrate_cancel* at the start of the last pass can make QEMU 7.2 abort at the guest's next write.
 
 The target listens at one TCP port from 61000 to 61099, the same on each link of the ring. A firewall between the nodes must let these ports
 through. The source tries the links that work first, each for 3 seconds. An agent of version 0.1.0 from before this listened at any free port,

@@ -17,7 +17,7 @@
 #define LAST_PASS_MAX_US (3 * US_PER_S)
 /* QEMU writes the last pass with its main lock held: a silent peer then makes it deaf, but for the
  * monitor's own thread, where yank cuts the socket. */
-#define YANK_AFTER_US    (300 * US_PER_MS)
+#define CANCEL_AFTER_US  (300 * US_PER_MS)
 #define YANKS_MAX        35 /* one a second: longer than STREAM_SILENT_MS */
 #define SETTLE_US        (20 * US_PER_MS)
 #define SETTLE_TRIES_MAX 100
@@ -104,19 +104,27 @@ static void end_if_running(void *ctx, const struct err *err, const struct json_t
 		end_unsent(d, "QEMU does not end the migration");
 }
 
-static void yank(void *ctx)
+static void cut(struct domain *d)
+{
+	stream_cut(&d->send.held, d->info.pid, d->pidfd);
+	if (d->qmp)
+		qmp_conn_call_oob(d->qmp, "yank", "{\"instances\":[{\"type\":\"migration\"}]}",
+				  qmp_ignore, NULL);
+}
+
+/* A migration that waits for the switchover, or has no stream yet, notices no cut. */
+static void insist(void *ctx)
 {
 	struct domain *d = ctx;
 
 	if (d->info.state != DOMAIN_SENDING || d->send.ending)
 		return;
-	stream_cut(&d->send.held, d->info.pid, d->pidfd);
-	if (d->qmp)
-		qmp_conn_call_oob(d->qmp, "yank", "{\"instances\":[{\"type\":\"migration\"}]}",
-				  qmp_ignore, NULL);
+	cut(d);
+	if (d->qmp && !d->send.yanks)
+		qmp_conn_call(d->qmp, "migrate_cancel", NULL, qmp_ignore, NULL);
 	if (d->qmp && ++d->send.yanks > YANKS_MAX)
 		qmp_conn_call(d->qmp, "query-status", NULL, end_if_running, d);
-	env_timer(&d->q->env, &d->send.cancel, US_PER_S, yank, d);
+	env_timer(&d->q->env, &d->send.cancel, US_PER_S, insist, d);
 }
 
 static void ask_settled(void *ctx);
@@ -132,19 +140,21 @@ static void end_unsent(struct domain *d, const char *why)
 	ask_settled(d);
 }
 
-/* QEMU says how it ended by an event, also when the cancel came too late. */
+/*
+ * Cuts the stream instead of cancelling. If migrate_cancel comes just as the last pass begins, QEMU 7.2 resumes the
+ * guest with inactive disks, and aborts at its next write. QEMU says how it ended by an event, also when this came too late.
+ */
 static void give_up(struct domain *d, const char *why, qmp_done_fn *answered, void *ctx)
 {
 	if (!d->send.why[0])
 		snprintf(d->send.why, sizeof(d->send.why), "%s", why);
-	qmp_conn_call(d->qmp, "migrate_cancel", NULL, answered, ctx);
 	qemu_relays_end(d);
-	if (!d->send.ordered) {
-		stream_cut(&d->send.held, d->info.pid, d->pidfd);
+	cut(d);
+	qmp_conn_call(d->qmp, "query-status", NULL, answered, ctx);
+	if (d->send.ordered)
+		env_timer(&d->q->env, &d->send.cancel, CANCEL_AFTER_US, insist, d);
+	else
 		end_unsent(d, why);
-		return;
-	}
-	env_timer(&d->q->env, &d->send.cancel, YANK_AFTER_US, yank, d);
 }
 
 void qemu_send_stop(struct domain *d, const char *why)

@@ -141,6 +141,24 @@ static void test_cancel(void **state)
 	assert_runs_at_source(f);
 }
 
+/* migrate_cancel can leave a running guest with inactive disks. It follows only if the cut has had no effect for a while. */
+static void test_cancel_cuts_the_stream(void **state)
+{
+	struct fixture *f = *state;
+	struct answer cancelled = { 0 };
+	char answer[4096];
+
+	begin_migration(f, endless);
+	wait_event(&f->a, DOMAIN_EV_PROGRESS);
+	assert_int_equal(f->a.driver.ops->cancel_send(f->a.driver.drv, f->a.domain, on_done, &cancelled, NULL), 0);
+	/* No timer of the driver fires meanwhile. */
+	while (strstr(ask_qemu(&f->a, "\"query-migrate\"", answer), "\"active\""))
+		;
+	assert_non_null(strstr(answer, "\"failed\""));
+	wait_done(f, &cancelled, "cancel");
+	assert_runs_at_source(f);
+}
+
 /* No network answers yet: QEMU was told nothing, and the guest has never stopped. */
 static void test_cancel_while_connecting(void **state)
 {
@@ -449,6 +467,7 @@ int main(void)
 		QEMU_TEST(test_resume_source),
 		QEMU_TEST(test_target_objects),
 		QEMU_TEST(test_cancel),
+		QEMU_TEST(test_cancel_cuts_the_stream),
 		QEMU_TEST(test_powers_off_late),
 		QEMU_TEST(test_target_dies),
 		QEMU_TEST(test_source_dies),
