@@ -32,7 +32,7 @@ LAB_FILES = ("config.json", "cuts", "*.log", "checker.json", "*/*.log", "*/*.out
              "*/log/**/*.log", "*/lib/domus/ledger.db*")
 COMMANDS = ("ss -tanpi", "nft list ruleset", "domus status", "domus events --after 0")
 SPARE_MONITORS = ("keep", "guard")      # each serves one client; the checker or guardd may have it
-QUERIES = ("query-status", "query-migrate", "query-block", "query-jobs")
+QUERIES = ("query-status", "query-migrate", "query-block", "query-jobs", "query-named-block-nodes")
 
 
 def notice(directory: Path) -> str:

@@ -151,6 +151,8 @@ class Torture:
             self.lost.append(f"{what}: an acknowledged write is lost: {events}")
         if fault == "none" and not any("migrated to" in event for event in events):
             raise LabError(f"{what}: it has failed without a fault: {events}")
+        if any("Need a root block node" in event for event in events):
+            raise LabError(f"{what}: an earlier migration has left something on the disk's node: {events}")
         self.last[name] = fetches[-1]
 
 
