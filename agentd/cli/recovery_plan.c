@@ -223,11 +223,14 @@ static struct line why_not_restored(const json_t *volume, const json_t *backup)
 {
 	const struct volume_name v = volume_name_of(volume);
 	const char *from = cli_str(volume, "made_from");
+	int order = strcmp(from, cli_str(backup, "id"));
 	struct line why = { 0 };
 
 	if (isdigit((unsigned char)*from)) {
-		if (strcmp(from, cli_str(backup, "id")) < 0 && !*cli_str(backup, "problem"))
-			STRCPY(why.text, SAY("is from the older backup ", from));
+		if (backup && order != 0 && !*cli_str(backup, "problem"))
+			STRCPY(why.text, SAY(order < 0 ? "is from the older backup "
+						       : "is from this cluster's own backup ",
+					     from));
 	} else if (is_in_backup(backup, &v)) {
 		STRCPY(why.text, cli_bool(volume, "created_empty")
 					 ? "was created empty in this cluster"

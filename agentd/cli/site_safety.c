@@ -145,7 +145,9 @@ void site_mind_drill(struct site_plan *p, const json_t *repository)
 				"run")
 			       ->details;
 		advise_cluster_restore(out, path);
-		buf_printf(out, "to only make it writable, run `domus repository create %s %s`\n",
+		buf_printf(out,
+			   "`domus repository create %s %s` only makes it writable; apply then "
+			   "starts the guests on the drill's data, however old\n",
 			   name, path);
 		return;
 	}
