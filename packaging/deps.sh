@@ -20,7 +20,7 @@ build="gcc libc6-dev make pkg-config python3 libglib2.0-dev libqb-dev libcpg-dev
 tests="libcmocka-dev clang-format clang-tidy flake8 mypy shellcheck binutils openssl libxen-dev openssh-client openssh-server zsh"
 lab="corosync python3-pytest python3-pytest-xdist python3-hypothesis nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
 	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt
-	ovmf swtpm busybox-static"
+	ovmf swtpm busybox-static systemd"
 installing="libosinfo-1.0-dev osinfo-db libcrypt-dev xorriso mtools grub-common grub-pc-bin grub-efi-amd64-bin"
 all="$build $tests $lab $installing"
 model="gcc libc6-dev make python3 spin"

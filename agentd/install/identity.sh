@@ -13,7 +13,8 @@ uuid=$(tr A-F a-f </sys/class/dmi/id/product_uuid)
 rm -f /etc/ssh/ssh_host_*key /etc/ssh/ssh_host_*key.pub /var/lib/systemd/random-seed \
   /var/lib/dhcp/*.leases /var/lib/dhcpcd/*.lease* /var/lib/dhcpcd/duid /var/lib/dhcpcd/secret \
   /var/lib/NetworkManager/*.lease /var/lib/NetworkManager/secret_key
-echo "$uuid" | tr -d - >/etc/machine-id
+# A read-only file is a mount: systemd has drawn an id for this boot, and stores it later.
+[ ! -w /etc/machine-id ] || echo "$uuid" | tr -d - >/etc/machine-id
 [ -L /var/lib/dbus/machine-id ] || rm -f /var/lib/dbus/machine-id
 name=$(sed -n 's/^ds=nocloud;.*;h=//p' /sys/class/dmi/id/product_serial | tr _ -)
 if [ -n "$name" ]; then
@@ -34,7 +35,7 @@ cat >/etc/systemd/system/domus-identity.service <<'END'
 [Unit]
 Description=Renew the identity of a copied guest
 DefaultDependencies=no
-After=systemd-remount-fs.service systemd-machine-id-commit.service
+After=systemd-remount-fs.service
 RequiresMountsFor=/var/lib /usr/local/sbin
 Wants=network-pre.target
 Before=sysinit.target network-pre.target systemd-random-seed.service cloud-init-local.service

@@ -106,3 +106,6 @@ def test_a_copy_renews_its_identity_once(tmp_path):
     assert copy["hosts"] == "127.0.1.1\tweb-b.example web-b\n10.0.0.1 base\n"
     assert copy["ssh/ssh_host_ed25519_key.pub"].startswith("ssh-ed25519 ")
     assert boot("B", program) == copy
+    units = f"SYSTEMD_UNIT_PATH={tmp_path}/etc/systemd/system:/lib/systemd/system"
+    order = subprocess.run(["env", units, "systemd-analyze", "verify", "--man=no", "sysinit.target"], capture_output=True, text=True)
+    assert "ordering cycle" not in order.stderr        # systemd would leave out any one unit of it
