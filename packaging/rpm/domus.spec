@@ -22,7 +22,7 @@ This package holds the command line and the manuals.
 Summary: Cluster manager for virtual machines: a host's agent
 Requires: domus = %{version}-%{release}
 Requires: bubblewrap corosync curl iproute iproute-tc kmod procps-ng qemu-img qemu-system-x86-core
-Requires: util-linux xorriso xz zstd
+Requires: e2fsprogs util-linux xorriso xz zstd
 Requires(post): systemd
 Recommends: fence-agents-ipmilan lvm2 nfs-utils swtpm
 
