@@ -34,7 +34,10 @@ static void on_end(void *ctx, const struct child_end *end)
 	struct desk *d = ctx;
 
 	d->child = NULL;
-	if (end->status != 0)
+	if (end->timed_out)
+		err_set(&d->outcome, -ETIMEDOUT, "its corosync.conf was not changed within %d s",
+			RING_DESK_S);
+	else if (end->status != 0)
 		err_set(&d->outcome, -EIO, "%s", *end->err ? end->err : "domus-setup was killed");
 	log_info("domus setup on another host has asked for a change here: %s",
 		 end->status ? d->outcome.text : "done");
