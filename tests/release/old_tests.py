@@ -83,10 +83,10 @@ def judge(release: str, outcomes: Mapping[str, str], differences: Differences) -
 
 
 def run_tests(tree: Path, arguments: list[str]) -> dict[str, str]:
-    """One run of pytest; the outcomes as read_outcomes gives them."""
+    """One run of pytest; the outcomes as read_outcomes gives them. With -vv it cuts no message short."""
     report = tree / "report.xml"
     git_dir = subprocess.check_output([*history.GIT, "rev-parse", "--absolute-git-dir"], text=True).strip()
-    status = subprocess.call([sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", f"--junitxml={report}",
+    status = subprocess.call([sys.executable, "-m", "pytest", "-vv", "-p", "no:cacheprovider", f"--junitxml={report}",
                               f"--basetemp={tree}/build/pytest", *arguments],
                              cwd=tree, env={**os.environ, "BUILD": str(tree / "build"), "GIT_DIR": git_dir, **NO_SSH})
     if status not in (0, 1, NONE_CHOSEN):        # 1: tests have failed
