@@ -3,9 +3,10 @@
  * group is that QEMU's, and only root can write there. */
 #include "qemu_int.h"
 
+#include "base/tree.h"
+
 #include <dirent.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
@@ -80,20 +81,13 @@ void qemu_home_secrets(const struct domain *d, json_t *object)
 	}
 }
 
-static int remove_one(const char *path, const struct stat *st, int type, struct FTW *at)
-{
-	(void)st, (void)type, (void)at;
-	remove(path);
-	return 0;
-}
-
 void qemu_home_remove(const struct qemu *q, const struct id *uuid)
 {
 	_cleanup_(mem_freep) char *home = qemu_path(q->dir, uuid, QEMU_HOME);
 	_cleanup_(mem_freep) char *cgroup =
 		q->cgroup ? qemu_path(q->cgroup, uuid, QEMU_CGROUP) : NULL;
 
-	nftw(home, remove_one, 4, FTW_DEPTH | FTW_PHYS);
+	tree_remove(home);
 	if (cgroup)
 		rmdir(cgroup);
 }

@@ -15,8 +15,7 @@
 #define RESUMED_US	 (300 * US_PER_S)
 /* The vCPUs stand in the last pass; with 1 s of downtime allowed, this long means a silent peer. */
 #define LAST_PASS_MAX_US (3 * US_PER_S)
-/* QEMU writes the last pass with its main lock held: a silent peer then makes it deaf, but for the
- * monitor's own thread, where yank cuts the socket. */
+/* A migration that has not ended so long after the cut of its stream is cancelled too. */
 #define CANCEL_AFTER_US  (300 * US_PER_MS)
 #define YANKS_MAX        35 /* one a second: longer than STREAM_SILENT_MS */
 #define SETTLE_US        (20 * US_PER_MS)

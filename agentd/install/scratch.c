@@ -3,9 +3,9 @@
 #include "scratch.h"
 
 #include "base/mem.h"
+#include "base/tree.h"
 
 #include <fcntl.h>
-#include <ftw.h>
 #include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -51,17 +51,10 @@ int scratch_open(struct scratch *s, struct err *ret_err)
 	return 0;
 }
 
-static int remove_entry(const char *path, const struct stat *st, int type, struct FTW *at)
-{
-	(void)st, (void)type, (void)at;
-	remove(path);
-	return 0;
-}
-
 void scratch_remove(const struct scratch *s)
 {
 	if (s->folder[0])
-		nftw(s->folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
+		tree_remove(s->folder);
 }
 
 void scratch_close(struct scratch *s)
