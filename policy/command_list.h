@@ -143,9 +143,10 @@ COMMAND(REPORT_SPACE, report_space, "report-space", 4, "name size free")
 COMMAND(POOL_LOCK, pool_lock, "pool-lock", 4, "name node incarnation")
 /* executors; epoch: the holding's generation */
 COMMAND(POOL_UNLOCK, pool_unlock, "pool-unlock", 4, "name epoch")
-/* people; a volume that lies in the pool already, as the node that was asked has seen it; from: its base */
+/* people; a volume that lies in the pool already, as the node that was asked has seen it; from: its base;
+ * detail: the label of that node's copy of a replicated one */
 COMMAND(VOLUME_ADOPT, volume_adopt, "volume-adopt", 4,
-	"pool name size format from sparse shared node medium")
+	"pool name size format from sparse shared node medium detail")
 /* people; what lies in the pool stays, and is no volume any more */
 COMMAND(VOLUME_FORGET, volume_forget, "volume-forget", 4, "pool name")
 /* people, executors; epoch: the device's `set`; size: seconds that its `off` may take; text: why it is not trusted */

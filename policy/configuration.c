@@ -51,11 +51,28 @@ static uint64_t template_index(const struct model *m, const struct volume *v)
 	return 0;
 }
 
+/* The nodes with a good copy of a replicated volume. */
+static void copies_json(const struct model *m, const struct volume *v, struct jsonw *j)
+{
+	const struct pool *p = copies_pool(m, v);
+	struct map_iter it = { 0 };
+	const struct node *n;
+
+	if (!p)
+		return;
+	begin_list(j, "good_on");
+	while ((n = map_next(m->nodes, &it)))
+		if (copies_is_good(p, v, n->id))
+			jsonw_str(j, n->name);
+	jsonw_array_end(j);
+}
+
 static void volume_json(const struct model *m, const struct volume *v, struct jsonw *j)
 {
 	jsonw_object(j);
 	jsonw_kv_str(j, "base", v->base);
 	jsonw_kv_str(j, "format", v->format[0] ? v->format : "raw");
+	copies_json(m, v, j);
 	if (v->templates && (backup_holds(v) || backup_is_seed(v)))
 		jsonw_kv_str(j, "image",
 			     SAY(v->pool, "@", v->name, "@", NUM(template_index(m, v)), ".qcow2"));

@@ -454,6 +454,8 @@ struct volume {
 		uint32_t stale;		/* the node whose copy may lack writes; 0: both are good */
 		uint32_t deleted;	/* the node that has deleted its copy already */
 		uint64_t made, turn;	/* indexes of its creation, and of the last report about a copy */
+		uint32_t adopted_on;	/* the node whose copy keeps a former cluster's @label; since level 9 */
+		char label[48];
 	} copies;
 	uint32_t per_cent;		/* of what is being done to it */
 	struct volume_task *task;	/* owned; NULL: nothing beyond what @state says */

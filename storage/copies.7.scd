@@ -80,19 +80,15 @@ it on both holders if the ring has only this link.
 
 # AFTER THE LOSS OF THE CLUSTER
 
-A new cluster neither uses nor deletes the logical volumes of the old one. *domus cluster restore* names each volume that still has a copy on its node, and leaves it out. Choose the holder where the guest ran last, and import its copy there:
+Run *domus cluster restore* on a holder. It adopts each copy on that node that the stored configuration calls good. For the other volumes it names the second holder: run it there too. If neither has a good copy, *--force* takes the backup. The configuration is stored a few seconds after a copy has become stale, so if in doubt, begin on the holder where the guests ran last.
 
-```
-lvchange -ay vg0/drbdLABEL+web1
-dd if=/dev/vg0/drbdLABEL+web1 of=/var/tmp/web1.raw bs=1M
-domus image import /var/tmp/web1.raw fast/web1
-```
+Without a repository, create the pool under its old name, and run *domus volume adopt* _POOL_/_NAME_ on that holder.
 
-Or take the backup, with *domus backup restore*. Then run *cluster restore* again. Remove the old logical volumes with *lvremove* when the guest works.
+The adopted copy is the good one. The other holder makes a new copy, and needs room for it. Its old logical volume is neither used nor deleted: remove it with *lvremove* once the guest works. *lvs -o name,lv_time* shows which one is older.
 
 # LIMITS
 
-A replicated volume is raw, has all its space, and belongs to one guest. Domus refuses to resize, rename, export, adopt or
+A replicated volume is raw, has all its space, and belongs to one guest. Domus refuses to resize, rename, export or
 forget it, to take a snapshot of it, and to clone it within its pool. An ISO in such a pool serves one guest only. *domus volume clone* copies
 from and to other pools; that is also the way to other holders. *domus pool list* shows the space of one holder.
 

@@ -66,6 +66,7 @@ struct volume_info {
 	uint64_t used; /* bytes that it takes, its snapshots included; 0: not known */
 	char format[8]; /* "qcow2"; "": raw */
 	char base[STORAGE_NAME_MAX]; /* of a thin copy: the volume that it needs; "/": a file that is none */
+	char label[48];              /* of a replicated volume's copy, as in struct storage_copy; else "" */
 };
 
 /* Called exactly once for each call that returned 0, from the loop, never from inside the call.

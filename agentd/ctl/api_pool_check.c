@@ -3,8 +3,10 @@
 #include "api_priv.h"
 
 #include "base/mem.h"
+#include "policy/copies.h"
 #include "policy/sites.h"
 #include "policy/text.h"
+#include "storage/drbd.h"
 
 #include <string.h>
 
@@ -206,11 +208,54 @@ void api_pool_check(void *ctx, struct call *call)
 	look(ctx, call, call->params.name, listed);
 }
 
+static bool has_port(const struct model *m, uint32_t port)
+{
+	struct map_iter it = { 0 };
+	const struct volume *v;
+
+	while ((v = map_next(m->volumes, &it)))
+		if (v->copies.port == port)
+			return true;
+	return false;
+}
+
+/* A device that a former cluster has left up holds its copy open, and could be taken for the new volume's. 0: there is none. */
+static uint32_t stray_device(const struct model *m)
+{
+	_cleanup_(buf_free) struct buf devices = { 0 };
+
+	drbd_read(&devices);
+	for (uint32_t port = COPIES_FIRST_PORT; port < COPIES_FIRST_PORT + COPIES_MAX; port++)
+		if (drbd_state_in(buf_cstr(&devices), port).own != DRBD_UNKNOWN && !has_port(m, port))
+			return port;
+	return 0;
+}
+
+/* @found is the first of its name in @f. False: the call has failed. */
+static bool check_copy(struct call *call, const struct command *c, const struct found *f, const struct volume_info *found)
+{
+	const struct model *m = engine_model(((struct api *)call_ctx(call))->engine);
+	const struct found rest = { found + 1, (size_t)(f->volumes + f->n - found) - 1, 0 };
+	const struct volume_info *other = find(&rest, c->name, NULL);
+	uint32_t stray = stray_device(m);
+
+	if (other && !model_volume(m, c->pool, c->name))
+		call_fail(call, REPLY_REFUSED, "volume %s/%s: this node has two copies, drbd%s+%s and drbd%s+%s; remove the outdated one with lvremove",
+			  c->pool, c->name, found->label, c->name, other->label, c->name);
+	else if (stray)
+		call_fail(call, REPLY_REFUSED, "volume %s/%s: a former cluster's device drbd%u is still up; reboot both nodes of the pool", c->pool, c->name,
+			  stray);
+	else
+		return true;
+	return false;
+}
+
 static void seen(void *ctx, const struct err *err, const struct volume_info *volumes, size_t n)
 {
 	struct call *call = ctx;
 	struct api *api = call_ctx(call);
-	const struct volume_info *found = find(&(struct found){ volumes, n, 0 }, call->params.name, NULL);
+	const struct found all = { volumes, n, 0 };
+	const struct volume_info *found = find(&all, call->params.name, NULL);
 	struct command c = api_volume_command(api, call, CMD_VOLUME_ADOPT);
 
 	call->abandon = NULL;
@@ -218,10 +263,11 @@ static void seen(void *ctx, const struct err *err, const struct volume_info *vol
 		call_fail(call, reply_code_of_errno(err->code), "volume %s/%s: %s", c.pool, c.name, err->text);
 	} else if (!found) {
 		call_fail(call, REPLY_NOT_FOUND, "volume %s/%s: nothing of that name lies there: see 'domus pool check %s'", c.pool, c.name, c.pool);
-	} else {
+	} else if (!found->label[0] || check_copy(call, &c, &all, found)) {
 		c.node = engine_model(api->engine)->level >= 9 ? api_own_node(api) : 0;
 		c.medium = c.node && !strcmp(c.format, "iso");
 		c.size = found->size;
+		STRCPY(c.detail, c.node ? found->label : "");
 		STRCPY(c.format, found->format);
 		STRCPY(c.from, found->base);
 		c.sparse = found->format[0] != '\0'; /* an image: it may grow into its size */

@@ -57,6 +57,8 @@ struct storage_copy keeper_copy(const struct exec *x, const struct volume *v)
 	x->conf.events->cluster(x->conf.ctx, &cluster);
 	snprintf(copy.label, sizeof(copy.label), "%u.%.8s.%" PRIu64, x->node,
 		 id_text(&cluster, text), v->copies.made);
+	if (v->copies.adopted_on == x->node)
+		STRCPY(copy.label, v->copies.label);
 	return copy;
 }
 

@@ -99,6 +99,24 @@ int copies_begin(struct model *m, struct volume *v, uint32_t node, struct err *r
 	return 0;
 }
 
+/* A label becomes part of a logical volume's name. */
+static bool is_label(const struct volume *v, const char *text)
+{
+	return strlen(text) < sizeof(v->copies.label) && !text[strspn(text, "0123456789abcdef.")];
+}
+
+int copies_adopt(struct model *m, struct volume *v, const struct command *c, struct err *ret_err)
+{
+	if (!copies_pool(m, v))
+		return 0;
+	if (!is_label(v, c->detail))
+		return copies_refuse(m, v->pool, "adopted from a logical volume of that name",
+				     ret_err);
+	v->copies.adopted_on = c->node;
+	STRCPY(v->copies.label, c->detail);
+	return copies_begin(m, v, c->node, ret_err);
+}
+
 bool copies_delete_one(const struct model *m, struct volume *v, uint32_t node)
 {
 	const struct pool *p = copies_pool(m, v);

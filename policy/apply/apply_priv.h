@@ -56,6 +56,7 @@ bool backups_newly_overdue(const struct model *m, int64_t now_us);
 void backups_raise_overdue(struct model *m);
 /* apply_restore.c: -EBUSY while a cluster restore holds the guest back. */
 int restore_check_done(const struct guest *g, struct err *ret_err);
+void restore_set_recovery(struct guest *g, enum recovery_state state);
 /* The report @c is about a task with stored_as. */
 void restore_renamed(struct model *m, struct volume *v, const struct command *c);
 /* The volume whose data still has this name in the pool, after a restore; or NULL. */
@@ -77,6 +78,8 @@ int copies_refuse(const struct model *m, const char *pool, const char *what, str
 int copies_check_forget(const struct model *m, const struct volume *v, struct err *ret_err);
 /* @node is to make the first copy; the other one begins stale. */
 int copies_begin(struct model *m, struct volume *v, uint32_t node, struct err *ret_err);
+/* Likewise, but the first copy is one that a former cluster has left on c->node. */
+int copies_adopt(struct model *m, struct volume *v, const struct command *c, struct err *ret_err);
 /* @node has deleted its copy. True: the other holder has yet to, which policy will order. */
 bool copies_delete_one(const struct model *m, struct volume *v, uint32_t node);
 

@@ -396,7 +396,7 @@ int apply_volume_adopt(struct model *m, const struct command *c, struct err *ret
 	int rc = check_new(m, c, ret_err);
 	struct volume *v;
 
-	if (rc == 0)
+	if (rc == 0 && !c->detail[0])
 		rc = copies_refuse(m, c->pool, "adopted: import its data", ret_err);
 	if (rc == 0 && (!c->size || c->size % 512 || c->size > INT64_MAX))
 		rc = err_set(ret_err, -EINVAL, "volume %s/%s: what lies there has no size that a disk can have", c->pool, c->name);
@@ -406,6 +406,11 @@ int apply_volume_adopt(struct model *m, const struct command *c, struct err *ret
 		return rc;
 	v = volume_of(m, c, c->size);
 	STRCPY(v->base, c->from);
+	rc = copies_adopt(m, v, c, ret_err);
+	if (rc < 0) {
+		volume_free(v);
+		return rc;
+	}
 	volume_add(m, v, VOLUME_READY, apply_signed(m, c, "it was there already").text);
 	return 0;
 }

@@ -60,7 +60,7 @@ static void tell_list(const struct job *j, const char *out)
 	for (const char *end; (end = strchr(out, '\n')); out = end + 1) {
 		struct volume_info v = { 0 };
 
-		if (sscanf(out, "drbd%*[^+ ]+%63[^+ ] %" SCNu64, v.name, &v.size) == 2)
+		if (sscanf(out, "drbd%47[^+ ]+%63[^+ ] %" SCNu64, v.label, v.name, &v.size) == 3)
 			vec_push(&all, v);
 	}
 	j->told.list(j->arg, &j->failure, all.v, all.n);

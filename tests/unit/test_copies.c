@@ -190,6 +190,28 @@ static void test_refusals(void **state)
 	}
 }
 
+static void test_an_adopted_copy_is_the_only_good_one(void **state)
+{
+	struct arena *a = *state;
+	struct command c = { CMD_VOLUME_ADOPT, .pool = "p", .name = "w",
+			     .size = 4096,     .node = 1,   .detail = "1.0a1b2c3d.7" };
+	const struct volume *w;
+
+	a->m->level = 9;
+	assert_int_equal(arena_apply(a, &c), -EINVAL); /* n1 is no holder */
+	c.node = 3;
+	STRCPY(c.detail, "../root");
+	assert_int_equal(arena_apply(a, &c), -EINVAL);
+	STRCPY(c.detail, "1.0a1b2c3d.7");
+	assert_int_equal(arena_apply(a, &c), 0);
+	w = model_volume(a->m, "p", "w");
+	assert_int_equal(w->state, VOLUME_READY);
+	assert_int_equal(w->copies.stale, 2);
+	assert_int_equal(w->copies.adopted_on, 3);
+	assert_string_equal(w->copies.label, c.detail);
+	assert_int_equal(w->copies.port, disk(a)->copies.port + 1);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 static void test_no_watchdog_test_costs_the_only_good_copy(void **state)
@@ -217,6 +239,7 @@ int main(void)
 		TEST(test_guest_leaves_failed_disk),
 		TEST(test_deletion_waits_for_both),
 		TEST(test_refusals),
+		TEST(test_an_adopted_copy_is_the_only_good_one),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -180,6 +180,7 @@ static void fill_storage(struct model *m)
 	STRCPY(v->format, "qcow2");
 	STRCPY(v->base, "image");
 	STRCPY(v->made_from, "volume");
+	STRCPY(v->copies.label, "1.0a1b2c3d.7");
 	EMPTY(v->snapshots);
 	vec_push(&v->snapshots, (struct snapshot){ "s1", 512, 3, 4 });
 	v->task = FILLED(struct volume_task);
