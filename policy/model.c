@@ -29,6 +29,7 @@ static const char *const recovery_state_names[RECOVERY_STATE_MAX] = {
 	[RECOVERY_NONE] = "none",
 	[RECOVERY_PENDING] = "pending",
 	[RECOVERY_DONE] = "done",
+	[RECOVERY_DRILL] = "drill",
 };
 TABLE_DEFINE(recovery_state, enum recovery_state, RECOVERY_STATE_MAX)
 

@@ -17,6 +17,7 @@ enum recovery_state {
 	RECOVERY_NONE,
 	RECOVERY_PENDING, /* its disks lack the old cluster's newest data: no start, and no backup */
 	RECOVERY_DONE,    /* a further cluster restore leaves it alone */
+	RECOVERY_DRILL,   /* it may still run in the old cluster, so apply does not start it */
 	RECOVERY_STATE_MAX,
 	RECOVERY_STATE_INVALID = -1
 };

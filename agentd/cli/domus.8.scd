@@ -372,7 +372,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 *guest start* _GUEST_... [*--on* _NODE_] [*--force*] [*--no-wait*]
 	From now on the guest is to run: it is started, and started again elsewhere if its node is lost. Returns
 	when it runs, or says why it does not. *--force* starts it although a rule speaks against it, or in room that a rule reserves.
-	It also accepts the disks of a guest that *cluster restore* holds back.
+	It also accepts the disks of a guest that *cluster restore* holds back, and lets *apply* start a guest of a drill from then on.
 	*--on* is refused for a guest that is on another node: *guest migrate* moves it.
 
 *guest stop* _GUEST_... [*--now*] [*--no-wait*] [*--force*]
@@ -543,7 +543,7 @@ DOMUS_SSH='ssh -l root'. If it is empty, or ssh fails, the node is named and the
 	removes only what is half made: a whole disk of that name may be another's. That disk stays, and *pool check* names it.
 
 *volume adopt* [_POOL_/]_NAME_ [*--shared*] [*--format* iso]
-	What lies in the pool by that name becomes a volume as it is: a server's disk, or a file or logical volume that *pool check* calls strange. The node that
+	What lies in the pool by that name becomes a volume as it is: a server's disk, or a file or logical volume that *pool check* calls strange. For a replicated pool see *domus-copies*(7). The node that
 	is asked looks at its size and format first. Adopt only what you trust: an image can name other files as its base. What comes from elsewhere is safer with *image import*.
 
 *volume forget* [_POOL_/]_NAME_

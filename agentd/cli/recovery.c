@@ -5,11 +5,11 @@
 #include "site_compose.h"
 
 #include "base/mem.h"
+#include "base/tree.h"
 #include "policy/text.h"
 
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <stdlib.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -20,7 +20,9 @@ static void recovery_clear(struct recovery *r)
 {
 	json_decref(r->stored);
 	json_decref(r->secrets);
+	json_decref(r->mark);
 	json_decref(r->present);
+	json_decref(r->present_secrets);
 	json_decref(r->volumes);
 	json_decref(r->restores);
 	json_decref(r->states);
@@ -38,6 +40,7 @@ static int fetch_cluster(struct recovery *r)
 
 	ret = ret ?: cli_call(cli, METHOD_LEDGER_STATUS, NULL, &ledger) ?: cli_call(cli, METHOD_STATUS, NULL, &status);
 	r->present = json_incref(json_object_get(present.result, "configuration"));
+	r->present_secrets = json_incref(json_object_get(present.result, "secrets"));
 	r->volumes = json_incref(volumes.result);
 	json_object_set(r->present, "cluster_id", json_object_get(ledger.result, "cluster_id"));
 	STRCPY(r->node, cli_str(status.result, "node"));
@@ -59,12 +62,23 @@ static void hide_files(struct site *site)
 	}
 }
 
+/* The call that gives a repository its old key; NULL: it had none, or has one here. */
+static json_t *key_call(const struct recovery *r, const char *name)
+{
+	const json_t *key = json_object_get(r->secrets, SAY("repository-", name));
+
+	if (!*cli_str(key, "key") ||
+	    *cli_str(json_object_get(r->present_secrets, SAY("repository-", name)), "key"))
+		return NULL;
+	return json_pack("[i, {s:s, s:s, s:s}]", METHOD_REPOSITORY_SET_KEY, "name", name, "key",
+			 cli_str(key, "key"), "salt", cli_str(key, "salt"));
+}
+
 /* A repository gets its old key before it becomes writable, so no configuration is stored without one. */
 static void keep_key(const struct recovery *r, struct site_change *c)
 {
-	const json_t *repository = cli_member(json_object_get(r->configuration, "repositories"),
-					      "name", c->name),
-		     *key = json_object_get(r->secrets, SAY("repository-", c->name));
+	const json_t *repository =
+		cli_member(json_object_get(r->configuration, "repositories"), "name", c->name);
 
 	c->calls = json_array();
 	for (int read_only = 1; read_only >= (int)cli_bool(repository, "read_only"); read_only--) {
@@ -72,13 +86,26 @@ static void keep_key(const struct recovery *r, struct site_change *c)
 							  METHOD_REPOSITORY_CREATE, "name", c->name,
 							  "path", cli_str(repository, "path"),
 							  "read_only", read_only));
-		if (read_only && *cli_str(key, "key"))
-			json_array_append_new(c->calls,
-					      json_pack("[i, {s:s, s:s, s:s}]",
-							METHOD_REPOSITORY_SET_KEY, "name", c->name,
-							"key", cli_str(key, "key"), "salt",
-							cli_str(key, "salt")));
+		if (read_only)
+			json_array_append_new(c->calls, key_call(r, c->name));
 	}
+}
+
+/* For a repository that this cluster has created without a passphrase. */
+static void add_key(struct recovery *r, const char *name)
+{
+	json_auto_t *call = key_call(r, name);
+	struct site_change *c;
+
+	vec_each(c, &r->notes)
+		if (c->calls && !strcmp(c->kind, "repository") && !strcmp(c->name, name))
+			return;
+	if (!call)
+		return;
+	c = recovery_note(r, SITE_CHANGE, "repository", name, "gets its old passphrase");
+	vec_push(&c->command, mem_strdup("repository"));
+	vec_push(&c->command, mem_strdup("passphrase"));
+	c->calls = json_pack("[O]", call);
 }
 
 static void add_manager(struct recovery *r, const json_t *guest)
@@ -95,57 +122,6 @@ static void add_manager(struct recovery *r, const json_t *guest)
 		vec_push(&r->notes.v[r->notes.n - 1].command, mem_strdup(words[i]));
 }
 
-static json_t *state_params(const char *guest, const char *state)
-{
-	return json_pack("{s:s, s:s}", "name", guest, "state", state);
-}
-
-static bool follows_marks(const struct site_change *c)
-{
-	return c->command.n &&
-	       (c->starts || !strcmp(c->kind, "backup") || !strcmp(c->kind, "backup-job"));
-}
-
-/* Guests are held back or released once they are defined, and before any start or backup. */
-static void add_mark(struct recovery *r, const char *guest, bool pending)
-{
-	const json_t *here = cli_member(json_object_get(r->present, "guests"), "name", guest);
-	struct site_change mark, *v;
-	size_t at = 0;
-
-	if (pending == !strcmp(cli_str(here, "recovery"), "pending"))
-		return;
-	mark = *recovery_note(r, SITE_CHANGE, "guest", guest,
-			      pending ? "held back: no start and no backup until it is restored"
-				      : "no longer held back");
-	vec_push(&mark.command, mem_strdup(pending ? "hold back" : "release"));
-	vec_push(&mark.command, mem_strdup("guest"));
-	mark.calls = json_pack("[[i, o]]", METHOD_GUEST_RECOVERY,
-			       state_params(guest, pending ? "pending" : "none"));
-	v = r->notes.v;
-	while (at + 1 < r->notes.n && !follows_marks(&v[at]))
-		at++;
-	memmove(&v[at + 1], &v[at], (r->notes.n - 1 - at) * sizeof(*v));
-	v[at] = mark;
-}
-
-/* From now on the guests are this cluster's, whatever the old configuration says of them. */
-static int mark_done(const struct recovery *r)
-{
-	const char *guest;
-	json_t *state;
-	int ret = 0;
-
-	json_object_foreach(r->states, guest, state) {
-		_cleanup_(reply_clear) struct reply reply = { 0 };
-
-		if (ret == 0 && !strcmp(json_string_value(state), "done"))
-			ret = cli_call(r->cli, METHOD_GUEST_RECOVERY, state_params(guest, "done"),
-				       &reply);
-	}
-	return ret;
-}
-
 /* Appends the site's changes to the notes. */
 static int plan_changes(struct recovery *r, const char *directory, struct reply *ret_stamp)
 {
@@ -153,8 +129,7 @@ static int plan_changes(struct recovery *r, const char *directory, struct reply 
 	_cleanup_(site_clear) struct site site = { .restores = r->restores };
 	int ret = site_write(r->cli, directory, files) ?: site_read(r->cli, directory, &site);
 	struct site_change *c;
-	const json_t *guest, *state;
-	const char *name;
+	const json_t *item;
 	size_t i;
 
 	if (ret)
@@ -164,10 +139,11 @@ static int plan_changes(struct recovery *r, const char *directory, struct reply 
 	vec_each(c, &r->notes)
 		if (c->command.n && !strcmp(c->kind, "repository"))
 			keep_key(r, c);
-	json_array_foreach(json_object_get(r->configuration, "guests"), i, guest)
-		add_manager(r, guest);
-	json_object_foreach(r->states, name, state)
-		add_mark(r, name, !strcmp(json_string_value(state), "pending"));
+	json_array_foreach(json_object_get(r->configuration, "repositories"), i, item)
+		add_key(r, cli_str(item, "name"));
+	json_array_foreach(json_object_get(r->configuration, "guests"), i, item)
+		add_manager(r, item);
+	recovery_add_marks(r);
 	return ret;
 }
 
@@ -198,12 +174,6 @@ static void name_next_steps(const struct recovery *r)
 				cli_str(repository, "name"));
 }
 
-static int remove_entry(const char *path, const struct stat *st, int kind, struct FTW *at)
-{
-	(void)st, (void)kind, (void)at;
-	return remove(path);
-}
-
 /* A child removes @directory as soon as @ret_fd is closed, so also when this process is killed. */
 static pid_t start_remover(const char *directory, int *ret_fd)
 {
@@ -220,7 +190,8 @@ static pid_t start_remover(const char *directory, int *ret_fd)
 		closefrom(STDIN_FILENO + 1);
 		while (read(STDIN_FILENO, &c, 1) < 0 && errno == EINTR)
 			continue;
-		_exit(nftw(directory, remove_entry, 4, FTW_DEPTH | FTW_PHYS) != 0);
+		tree_remove(directory);
+		_exit(0);
 	}
 	close(fds[0]);
 	if (pid < 0)
@@ -239,6 +210,16 @@ static size_t count_left_out(const site_changes *changes)
 	return n;
 }
 
+static bool has_begun(const site_changes *changes)
+{
+	const struct site_change *c;
+
+	vec_each(c, changes)
+		if (c->done)
+			return true;
+	return false;
+}
+
 /* The site holds secrets, so it stays in memory. One guest that fails does not keep the others down. */
 static int restore(struct recovery *r)
 {
@@ -252,9 +233,9 @@ static int restore(struct recovery *r)
 	ret = plan_changes(r, directory, &stamp) ?: site_apply(r->cli, &r->notes, &stamp, true);
 	close(fd);
 	waitpid(remover, NULL, 0);
-	if (ret || cli_flag(r->cli, OPT_DRY_RUN))
+	if (cli_flag(r->cli, OPT_DRY_RUN) || (ret && !has_begun(&r->notes)))
 		return ret;
-	ret = mark_done(r);
+	ret = recovery_mark_done(r) ?: ret;
 	if (ret)
 		return ret;
 	if (count_left_out(&r->notes))

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Cuts a stored configuration down to what this cluster can take now. What exists here stays as it is. */
 #include "recovery.h"
-#include "volume.h"
 
 #include "policy/repository.h"
 #include "policy/text.h"
@@ -72,15 +71,13 @@ static const json_t *find_given(const struct recovery *r, const json_t *mark)
 /* A repository is taken as read-only first, which needs its mark. */
 static void check_mark(struct recovery *r)
 {
-	struct err err = { 0 };
-	json_auto_t *mark = recovery_mark(r->directory, &err);
 	const char *name;
 
-	r->given = find_given(r, mark);
+	r->given = find_given(r, r->mark);
 	name = r->given ? cli_str(r->given, "name") : "NAME";
-	if (err.code)
-		recovery_note(r, SITE_OBSTACLE, "repository", name, "%s", err.text);
-	else if (!mark)
+	if (r->mark_err.code)
+		recovery_note(r, SITE_OBSTACLE, "repository", name, "%s", r->mark_err.text);
+	else if (!r->mark)
 		recovery_note(r, SITE_OBSTACLE, "repository", name,
 			      "%s has lost its mark\n"
 			      "for a new one, run `domus repository create %s %s --force`%s",
@@ -203,18 +200,6 @@ static bool has_origin(const struct recovery *r, const json_t *origin)
 	return false;
 }
 
-static bool is_in_backup(const json_t *backup, const struct volume_name *v)
-{
-	const json_t *disk;
-	size_t i;
-
-	json_array_foreach(json_object_get(backup, "disks"), i, disk)
-		if (!strcmp(cli_str(disk, "pool"), v->pool) &&
-		    !strcmp(cli_str(disk, "volume"), v->name))
-			return true;
-	return false;
-}
-
 /*
  * How a volume that an apply or a drill has made differs from the newest backup; "": it does not.
  * A restore may have given a disk another name than it has in the backup.
@@ -231,7 +216,7 @@ static struct line why_not_restored(const json_t *volume, const json_t *backup)
 			STRCPY(why.text, SAY(order < 0 ? "is from the older backup "
 						       : "is from this cluster's own backup ",
 					     from));
-	} else if (is_in_backup(backup, &v)) {
+	} else if (recovery_disk(backup, &v)) {
 		STRCPY(why.text, cli_bool(volume, "created_empty")
 					 ? "was created empty in this cluster"
 				 : !strcmp(from, "volume") ? "is a clone that this cluster has made"
@@ -239,11 +224,6 @@ static struct line why_not_restored(const json_t *volume, const json_t *backup)
 							   : "");
 	}
 	return why;
-}
-
-static bool is_pending(const json_t *guest)
-{
-	return !strcmp(cli_str(guest, "recovery"), "pending");
 }
 
 static bool is_adopted(const struct recovery *r, const struct volume_name *v)
@@ -266,8 +246,8 @@ static bool has_other_data(struct recovery *r, const json_t *guest, const json_t
 		const json_t *volume = volume_find(r->volumes, &v);
 		struct line why = why_not_restored(volume, backup);
 
-		if (!why.text[0] && is_pending(guest) && is_in_backup(backup, &v) &&
-		    is_adopted(r, &v))
+		if (!why.text[0] && recovery_state_of(guest) == RECOVERY_PENDING &&
+		    recovery_disk(backup, &v) && is_adopted(r, &v))
 			STRCPY(why.text, "was not restored yet when its cluster was lost");
 		if (!why.text[0] || cli_bool(volume, "read_only"))
 			continue;
@@ -309,6 +289,59 @@ static bool gains_volume(const struct recovery *r, const json_t *spec, const jso
 	return false;
 }
 
+/* A guest that is held back, and keeps its own definition, may still lack a disk that has data now. */
+static bool lacks_disk(struct recovery *r, const json_t *spec, const json_t *here)
+{
+	json_auto_t *wanted = definition_volumes(spec),
+		    *has = definition_volumes(json_object_get(here, "spec"));
+	const char *name = cli_str(here, "name");
+	const json_t *used;
+	size_t i;
+
+	json_array_foreach(recovery_state_of(here) == RECOVERY_PENDING ? wanted : NULL, i, used) {
+		struct volume_name v = volume_name_of(used);
+
+		if (volume_find(has, &v) ||
+		    cli_bool(volume_find(json_object_get(r->configuration, "volumes"), &v),
+			     "medium"))
+			continue;
+		recovery_note(
+			r, SITE_DIFFERS, "guest", name,
+			"it lacks %s/%s, and keeps its definition, since that has got another "
+			"volume\n"
+			"afterwards run `domus guest disk add %s %s/%s`, and this command again\n"
+			"to do without that disk, run `domus guest start %s --force`",
+			v.pool, v.name, name, v.pool, v.name, name);
+		return true;
+	}
+	return false;
+}
+
+/* A guest that was renamed here keeps its new name. */
+static const json_t *follow_rename(const struct recovery *r, json_t *guest)
+{
+	json_t *spec = json_object_get(guest, "spec"), *here;
+	size_t i;
+
+	json_array_foreach(json_object_get(r->present, "guests"), i, here)
+		if (!strcmp(cli_str(json_object_get(here, "spec"), "uuid"),
+			    cli_str(spec, "uuid"))) {
+			json_object_set(guest, "name", json_object_get(here, "name"));
+			json_object_set(spec, "name", json_object_get(here, "name"));
+			return here;
+		}
+	return NULL;
+}
+
+static void plan_state(struct recovery *r, const char *name, const json_t *here, bool whole)
+{
+	enum recovery_state state = whole ? RECOVERY_DONE : RECOVERY_PENDING;
+
+	if (!r->is_own && (r->old_is_off || recovery_state_of(here) == RECOVERY_NONE))
+		json_object_set_new(r->states, name,
+				    json_integer(r->old_is_off ? state : RECOVERY_DRILL));
+}
+
 static void plan_schedule(struct recovery *r, json_t *guest, bool whole)
 {
 	const char *place = cli_str(json_object_get(guest, "schedule"), "place");
@@ -322,19 +355,18 @@ static void plan_schedule(struct recovery *r, json_t *guest, bool whole)
 
 static bool plan_guest(struct recovery *r, json_t *guest)
 {
-	const json_t *here = present(r, "guests", guest);
+	const json_t *here = follow_rename(r, guest);
 	json_t *spec = json_object_get(guest, "spec");
 	const char *name = cli_str(guest, "name");
 	bool whole, keeps_spec;
 
-	if (here &&
-	    strcmp(cli_str(json_object_get(here, "spec"), "uuid"), cli_str(spec, "uuid")) != 0) {
+	if (!here && present(r, "guests", guest)) {
 		recovery_note(r, SITE_DIFFERS, "guest", name,
 			      "another guest of this name stays; to restore the old one, remove or "
 			      "rename that and its volumes, and run this command again");
 		return false;
 	}
-	if (!r->is_own && !strcmp(cli_str(here, "recovery"), "done"))
+	if (!r->is_own && recovery_state_of(here) == RECOVERY_DONE)
 		return false;
 	whole = drop_missing(r, spec);
 	if (!whole)
@@ -345,12 +377,13 @@ static bool plan_guest(struct recovery *r, json_t *guest)
 	if (!r->is_own &&
 	    has_other_data(r, guest, json_object_get(keeps_spec ? here : guest, "spec")))
 		whole = false;
+	if (whole && keeps_spec && lacks_disk(r, spec, here))
+		whole = false;
 	if (*cli_str(spec, "kernel"))
 		recovery_note(r, SITE_OTHER, "program", cli_str(spec, "kernel"),
 			      "the host's file that guest %s boots%s%s", name,
 			      *cli_str(spec, "initrd") ? ", with " : "", cli_str(spec, "initrd"));
-	if (r->old_is_off && !r->is_own)
-		json_object_set_new(r->states, name, json_string(whole ? "done" : "pending"));
+	plan_state(r, name, here, whole);
 	if (!r->old_is_off || !whole || strcmp(cli_str(guest, "desired"), "running") != 0)
 		json_object_del(guest, "desired");
 	if (here || !has_origin(r, json_object_get(guest, "template")))
@@ -400,9 +433,23 @@ static bool plan_alert(struct recovery *r, json_t *alert)
 	return readable && !present(r, "alerts", alert);
 }
 
+/* An earlier run has set the rules, and they may have been changed since. */
+static bool has_own_rules(const struct recovery *r)
+{
+	const json_t *guest;
+	size_t i;
+
+	json_array_foreach(json_object_get(r->present, "guests"), i, guest)
+		if (recovery_state_of(guest) == RECOVERY_DONE)
+			return !r->is_own && *cli_str(r->present, "rules");
+	return false;
+}
+
 /* A new cluster that has a guard or a profile has chosen them for its own hosts. */
 static void plan_cluster(struct recovery *r)
 {
+	if (has_own_rules(r))
+		json_object_del(r->configuration, "rules");
 	if (!cli_bool(json_object_get(r->configuration, "guard"), "on") ||
 	    cli_bool(json_object_get(r->present, "guard"), "on"))
 		json_object_del(r->configuration, "guard");

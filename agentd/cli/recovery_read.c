@@ -70,7 +70,6 @@ static json_int_t adopted_us(const json_t *file, const json_t *mark)
 /* Adopting a cluster's backups was the operator's word that it is gone. */
 static void drop_adopted(const struct recovery *r, int root, json_t *found)
 {
-	json_auto_t *mark = recovery_mark(r->directory, NULL);
 	json_int_t last = 0;
 	json_t *one;
 	size_t i;
@@ -82,8 +81,8 @@ static void drop_adopted(const struct recovery *r, int root, json_t *found)
 			continue;
 		json_object_set(one, "time_us",
 				json_object_get(json_object_get(file, "content"), "time_us"));
-		if (adopted_us(file, mark) > last)
-			last = adopted_us(file, mark);
+		if (adopted_us(file, r->mark) > last)
+			last = adopted_us(file, r->mark);
 	}
 	for (i = json_array_size(found); i-- > 0;) {
 		json_int_t time_us = cli_int(json_array_get(found, i), "time_us");
@@ -128,6 +127,7 @@ static int find_file(struct recovery *r, const char *own_cluster)
 	if (root < 0)
 		return cli_error(r->cli, EXIT_USAGE, "cluster restore: %s: %s", given,
 				 strerror(errno));
+	r->mark = recovery_mark(r->directory, &r->mark_err);
 	if (!from)
 		ret = choose_file(r, root, own_cluster);
 	else if (!realpath(from, r->file))

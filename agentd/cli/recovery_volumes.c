@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Finds the data of a lost cluster's volumes: in this cluster, in their pools, or in a repository. */
 #include "recovery.h"
-#include "volume.h"
 
 #include "base/mem.h"
 #include "base/pool_mark.h"
@@ -33,7 +32,7 @@ const json_t *recovery_backup(const struct recovery *r, const json_t *guest)
 	return NULL;
 }
 
-static const json_t *disk_in(const json_t *backup, const struct volume_name *v)
+const json_t *recovery_disk(const json_t *backup, const struct volume_name *v)
 {
 	const json_t *disk;
 	size_t i;
@@ -72,7 +71,7 @@ static bool plan_from_backup(struct recovery *r, const struct volume_name *v, co
 
 	json_array_foreach(json_object_get(r->configuration, "guests"), i, guest) {
 		const json_t *backup = is_used_by(guest, v) ? recovery_backup(r, guest) : NULL,
-			     *disk = disk_in(backup, v);
+			     *disk = recovery_disk(backup, v);
 
 		if (*cli_str(backup, "problem"))
 			damaged = backup;
@@ -124,34 +123,61 @@ static bool is_on_another_node(struct recovery *r, const json_t *volume, const c
 	return true;
 }
 
-/* It may be newer than the backup, or stale. Only the operator can tell. */
-static bool has_old_copy(struct recovery *r, const json_t *volume, const json_t *in_pool,
-			 const char *name)
+static bool is_good_on(const json_t *volume, const char *node)
 {
-	struct volume_name v = volume_name_of(volume);
+	const json_t *holder;
+	size_t i;
 
-	if (!json_is_false(in_pool))
+	json_array_foreach(json_object_get(volume, "good_on"), i, holder)
+		if (!strcmp(json_string_value(holder) ?: "", node))
+			return true;
+	return false;
+}
+
+/* Another node of this cluster that had a good copy of a replicated volume, or NULL. */
+static const char *other_holder(const struct recovery *r, const json_t *volume)
+{
+	const json_t *node;
+	size_t i;
+
+	json_array_foreach(json_object_get(r->present, "nodes"), i, node)
+		if (strcmp(cli_str(node, "name"), r->node) != 0 &&
+		    is_good_on(volume, cli_str(node, "name")))
+			return cli_str(node, "name");
+	return NULL;
+}
+
+/* This node has no good copy. One elsewhere would be newer than the backup, and no node sees another's. */
+static bool may_be_on_other_holder(struct recovery *r, const json_t *volume, const char *name)
+{
+	const char *node = other_holder(r, volume);
+
+	if (!node || !r->old_is_off || cli_flag(r->cli, OPT_FORCE))
 		return false;
-	recovery_note(r, is_used(r, &v) ? SITE_DIFFERS : SITE_OTHER, "volume", name,
-		      "its pool still has an old copy, which a replicated pool cannot adopt\n"
-		      "afterwards import that as domus-copies(7) says, or restore the guest's "
-		      "backup; then run this command again");
+	recovery_note(r, SITE_DIFFERS, "volume", name,
+		      "this node has no good copy, but %s may have one; run this command on %s\n"
+		      "if that node has none either, add --force to take the backup",
+		      node, node);
 	return true;
 }
 
-/* @found: pool -> name -> whether it can be adopted. False: the volume is left out. */
+/* @found: pool -> the names in it. False: the volume is left out. */
 static bool plan_volume(struct recovery *r, json_t *volume, const json_t *found)
 {
 	struct volume_name v = volume_name_of(volume);
-	const json_t *here = volume_find(r->volumes, &v),
-		     *in_pool = json_object_get(json_object_get(found, v.pool), v.name);
+	const json_t *here = volume_find(r->volumes, &v);
+	bool in_pool = json_object_get(json_object_get(found, v.pool), v.name),
+	     is_stale = json_object_get(volume, "good_on") && !is_good_on(volume, r->node);
 	struct line name;
 
 	STRCPY(name.text, SAY(v.pool, "/", v.name));
-	if ((here && strcmp(cli_str(here, "state"), "failed") != 0) || json_is_true(in_pool))
+	if ((here && strcmp(cli_str(here, "state"), "failed") != 0) || (in_pool && !is_stale))
 		return !json_object_set(volume, "adopt", json_true());
+	if (in_pool)
+		recovery_note(r, SITE_OTHER, "volume", name.text,
+			      "its old copy on this node was stale, and stays unused");
 	json_object_del(volume, "base");
-	return !has_old_copy(r, volume, in_pool, name.text) &&
+	return !may_be_on_other_holder(r, volume, name.text) &&
 	       !is_on_another_node(r, volume, name.text) &&
 	       (plan_from_image(r, volume) ||
 		plan_from_backup(r, &v, name.text, !cli_bool(volume, "medium")));
@@ -211,14 +237,8 @@ static void probe(struct recovery *r, const json_t *pool, json_t *found)
 		return;
 	if (cli_try(r->cli, METHOD_POOL_PROBE, json_copy((json_t *)pool), &listed)) {
 		json_array_foreach(listed.result, i, name)
-			json_object_set(names, json_string_value(name), json_boolean(!replicated));
-	} else if (replicated) {
-		recovery_note(
-			r, SITE_OTHER, "pool", cli_str(pool, "name"),
-			"this node cannot see whether %s still has copies that are newer than "
-			"the backups; run the command on one of those nodes to see that",
-			path);
-	} else {
+			json_object_set(names, json_string_value(name), json_true());
+	} else if (!replicated) {
 		recovery_note(r, SITE_OBSTACLE, "pool", cli_str(pool, "name"),
 			      "cannot see which volumes %s still has: %s\n"
 			      "connect that storage, or provide an empty one under the same name",

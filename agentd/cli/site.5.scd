@@ -107,7 +107,7 @@ These get the mark !, with the way out:
 - a change that would delete saved memory;
 - an empty disk for a missing guest that has a backup, or in place of a volume that a backup holds. Apply looks in the cluster's repositories, and in the directories that the site names;
 - any new disk for a missing guest whose uuid has a backup;
-- starting a guest of another cluster whose repository is read-only here, as after a drill.
+- starting a guest that *cluster restore* has defined in a drill, or holds back.
 
 Apply restarts no guest. A running guest takes a new definition as with *domus guest edit*. But if the definition takes a disk away, all of it waits, since the guest may have that disk mounted. What waits for the next start keeps the mark \* until *domus guest reboot*.
 

@@ -4,6 +4,7 @@
 
 #include "backup.h"
 #include "definition.h"
+#include "recovery.h"
 
 #include "policy/repository.h"
 #include "policy/text.h"
@@ -93,6 +94,9 @@ static void refuse_new_disk(struct site_plan *p, const char *guest, const struct
 			    const json_t *backup)
 {
 	const char *place = cli_str(backup, "place");
+	const char *pool_first = *cli_str(cli_member(p->pools, "name", d->pool), "path")
+					 ? ""
+					 : "create the pool with `domus pool create`, and ";
 	bool empty = cli_bool(site_volume(p, d), "created_empty");
 	struct buf *out =
 		&site_add(p, SITE_OBSTACLE, "guest", guest,
@@ -104,13 +108,10 @@ static void refuse_new_disk(struct site_plan *p, const char *guest, const struct
 		advise_cluster_restore(out, place);
 	else
 		buf_printf(out, "to bring it back, %srun `domus backup restore %s --in %s`\n",
-			   cli_str(cli_member(p->pools, "name", d->pool), "path")[0]
-				   ? ""
-				   : "create the pool with `domus pool create`, and ",
-			   guest, place);
+			   pool_first, guest, place);
 	if (empty)
-		buf_printf(out, "for an empty disk, run `domus volume create %s/%s SIZE` first\n",
-			   d->pool, d->volume);
+		buf_printf(out, "for an empty disk, %srun `domus volume create %s/%s SIZE` first\n",
+			   pool_first, d->pool, d->volume);
 	else
 		buf_printf(out, "for a new guest, take the uuid out of %s.json\n", guest);
 }
@@ -146,44 +147,29 @@ void site_mind_drill(struct site_plan *p, const json_t *repository)
 			       ->details;
 		advise_cluster_restore(out, path);
 		buf_printf(out,
-			   "`domus repository create %s %s` only makes it writable; apply then "
-			   "starts the guests on the drill's data, however old\n",
+			   "to make it writable and nothing else, run `domus repository create %s "
+			   "%s`\n",
 			   name, path);
 		return;
 	}
 }
 
-static bool has_drill_backup(struct site_plan *p, const json_t *repository, const char *uuid)
-{
-	const json_t *backup;
-	size_t i;
-
-	json_array_foreach(cli_bool(repository, "read_only") ? known_backups(p) : NULL, i, backup)
-		if (!strcmp(catalog_uuid(backup), uuid) && has_configuration(backup) &&
-		    repository_same_path(cli_str(backup, "place"), cli_str(repository, "path")))
-			return true;
-	return false;
-}
-
 void site_mind_start(struct site_plan *p, const json_t *guest)
 {
-	const char *name = cli_str(guest, "name"),
-		   *uuid = cli_str(json_object_get(guest, "spec"), "uuid");
-	const json_t *repository;
-	size_t i;
+	enum recovery_state state = p->site->restores ? RECOVERY_NONE : recovery_state_of(guest);
+	const char *name = cli_str(guest, "name");
 
-	if (p->site->restores)
-		return;
-	if (!strcmp(cli_str(guest, "recovery"), "pending"))
+	if (state == RECOVERY_PENDING)
 		site_add(p, SITE_OBSTACLE, "guest", name,
 			 "it is not restored yet\n"
 			 "run `domus cluster restore` again to see what it lacks");
-	json_array_foreach(*uuid ? p->repositories : NULL, i, repository)
-		if (has_drill_backup(p, repository, uuid))
-			site_add(p, SITE_OBSTACLE, "guest", name,
-				 "it may still run in the cluster that owns repository %s\n"
-				 "if it does not, run `domus guest start %s` yourself",
-				 cli_str(repository, "name"), name);
+	if (state == RECOVERY_DRILL)
+		site_add(p, SITE_OBSTACLE, "guest", name,
+			 "it comes from a drill, and may still run in the old cluster\n"
+			 "once all old hosts are off, run `domus cluster restore` again with "
+			 "--old-cluster-is-off\n"
+			 "on an isolated network, run `domus guest start %s` yourself",
+			 name);
 }
 
 static bool will_be_empty(const json_t *volume)

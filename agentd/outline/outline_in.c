@@ -340,6 +340,7 @@ static const struct key guest_keys[] = {
 	{ "last_node", NAME, false },
 	{ "home", NAME, false },
 	{ "manager", NAME, false },
+	{ "unrestored", FLAG, false },
 	{ "since_us", TIME, false },
 	{ "restart_max", COUNT, false },
 	{ "restart_window_s", COUNT, false },
@@ -452,6 +453,8 @@ static int read_state(struct reading *r, json_t *item, struct guest *g)
 		return FAULT(
 			r,
 			"\"state\" must be running, paused, io-error, stopped, recovering or held");
+	if (json_is_true(json_object_get(item, "unrestored")))
+		g->recovery = RECOVERY_PENDING;
 	g->manager = manager_parse(key_text(item, "manager", "domus"));
 	if (g->manager == MANAGER_INVALID)
 		return FAULT(r, "\"manager\" must be domus, pacemaker or nobody");

@@ -204,6 +204,8 @@ static void guest_out(struct jsonw *j, const struct model *m, const struct guest
 	if (placed && guest_placed_us(g))
 		jsonw_kv_i64(j, "since_us", guest_placed_us(g));
 	jsonw_kv_str(j, "state", guest_state_text(state));
+	if (g->recovery == RECOVERY_PENDING)
+		jsonw_kv_bool(j, "unrestored", true);
 	jsonw_kv_u64(j, "vcpus", g->vcpus);
 	outline_guest_offers_out(j, g, common);
 	jsonw_object_end(j);

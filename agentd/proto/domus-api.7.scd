@@ -112,7 +112,7 @@ A node
 A guest
 	{name, memory_mib, vcpus?, desired?, state?, node?, since_us?, facts?, needs?, restart_max?, restart_window_s?, ran?, guest_agent?, ready?, qcow2_disks?,
 	last_node?, home?, manager?, disks?:[{pool, site?}], failed_moves?:[{node, until_us}], failures?:[{node, time_us, start}], last_move?:{total_ms, downtime_ms},
-	cpu?, wants?, dropped?, hypervisor?, saved?:{cpu?, host?, dropped?}}.
+	cpu?, wants?, dropped?, hypervisor?, saved?:{cpu?, host?, dropped?}, unrestored?}.
 	_state_ is running (the default for a guest with a node), paused, io-error, stopped (the default for others), recovering or held. What is under way is written as
 	what it will be. _desired_ is running (the default), stopped or paused.
 

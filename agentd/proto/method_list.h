@@ -361,9 +361,9 @@ METHOD(GUEST_RESTORE, guest_restore, "guest.restore", ROOT,
        MAY_NUMBER(version, 0, UINT32_MAX), MAY_NUMBER_AS("revision", index, 0, INT64_MAX),
        MAY(TEXT, cpu), MAY(BOOL, force), MAY(BOOL, dry_run))
 METHOD(GUEST_RECOVERY, guest_recovery, "guest.recovery", ROOT,
-       "state: none, pending or done, which GUEST then has as recovery. A pending guest starts "
-       "only "
-       "with force, and is not backed up. A cluster restore leaves one that is done alone",
+       "state: none, drill, pending or done, which GUEST then has as recovery. apply does not "
+       "start a drill's guest. A pending one starts only with force, and is not backed up. A "
+       "cluster restore leaves one that is done alone",
        NEEDS(NAME, name), NEEDS_AS(NAME, "state", to))
 
 METHOD(BACKUP_JOB_LIST, backup_job_list, "backup.job.list", READ,

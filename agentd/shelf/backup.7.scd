@@ -129,10 +129,10 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 
 - A volume that still lies in its pool is adopted as it is. The others come from their guests' newest backups, or are left out. No volume is created empty.
 - A guest that lacks a volume is defined without it, and is not started. The exit status is 1 then.
-- Guests, volumes, alerts and fence devices that this cluster has already stay as they are. Rules and facts are set.
+- Guests, volumes, alerts and fence devices that this cluster has already stay as they are, also a guest that was renamed. Rules and facts are set.
 - A guest is not started if this cluster has given it an empty disk, a clone, an image, or an older backup than the newest. The plan names the restore that corrects it.
-- Such guests are held back: they get no backup that could hide the right one, *status* names them, and a start is refused. A restore ends that. *guest start --force* accepts the present disks instead.
-- Once a run with *--old-cluster-is-off* has ended, further runs leave the guests that it has brought back alone.
+- Such guests are held back: they get no backup that could hide the right one, *status* names them, and a start is refused. One that runs already keeps running. A restore of any backup ends the hold. *guest start --force* accepts the present disks instead.
+- Once a run with *--old-cluster-is-off* has ended, further runs leave the guests that it has brought back alone, and the rules.
 - Facts and fence devices go to the nodes of the same names.
 - A failure does not stop the other steps. Run the command again to go on.
 
@@ -140,12 +140,12 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 	Your word that no old host runs. Only then guests start, fence devices and schedules are set, jobs are enabled, and the repository is writable. You can run the command without it first, unless a pool's directory still belongs to the old cluster.
 
 *--passphrase-file* _FILE_, *--force*
-	The passphrase; a terminal asks for it. If it is lost, *--force* restores without secrets and without authentication.
+	The passphrase; a terminal asks for it. If it is lost, *--force* restores without secrets and without authentication. *--force* also takes the backup of a replicated volume that another node may still have.
 
 *--configuration* _FILE_
 	Takes an earlier configuration, or chooses among several clusters. A cluster whose backups another one has adopted no longer counts.
 
-Volumes on a node's own disk come back when the command runs on the node of that name. A replicated pool adopts nothing; see *domus-copies*(7). Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
+Volumes on a node's own disk come back when the command runs on the node of that name. For replicated pools see *domus-copies*(7). Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
 
 # SAVED MEMORY
 

@@ -168,6 +168,13 @@ static int check_restore(const struct model *m, const struct command *c, swaps *
 	return rc;
 }
 
+void restore_set_recovery(struct guest *g, enum recovery_state state)
+{
+	if (g->recovery == RECOVERY_PENDING && state != RECOVERY_PENDING && g->backups)
+		g->backups->failed[0] = '\0'; /* the hold was the reason */
+	g->recovery = state;
+}
+
 int apply_guest_restore(struct model *m, const struct command *c, struct err *ret_err)
 {
 	bool is_new = c->guest && !model_guest(m, c->guest->name);
@@ -188,7 +195,7 @@ int apply_guest_restore(struct model *m, const struct command *c, struct err *re
 			backup_restore_schedule(m, g, c);
 		}
 		if (g->recovery == RECOVERY_PENDING)
-			g->recovery = RECOVERY_NONE;
+			restore_set_recovery(g, RECOVERY_NONE);
 		backup_jobs_follow(m, g);
 		guest_note(m, g, apply_wanted(c, SAY("restored from backup ", c->detail)).text);
 	}
@@ -204,12 +211,12 @@ int apply_guest_recovery(struct model *m, const struct command *c, struct err *r
 	if (!g)
 		return -ENOENT;
 	if (state == RECOVERY_STATE_INVALID)
-		return err_set(ret_err, -EINVAL, "the state is none, pending or done");
+		return err_set(ret_err, -EINVAL, "the state is none, drill, pending or done");
 	if (state == RECOVERY_PENDING && g->recovery != state)
 		guest_note(m, g, apply_wanted(c, "waits for its restore").text);
 	else if (g->recovery == RECOVERY_PENDING && state != RECOVERY_PENDING)
 		guest_note(m, g, apply_wanted(c, "waits for no restore any more").text);
-	g->recovery = state;
+	restore_set_recovery(g, state);
 	return 0;
 }
 

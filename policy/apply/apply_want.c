@@ -163,9 +163,19 @@ static int want_unrestored(struct model *m, struct guest *g, const struct comman
 	int rc = !c->ok && is_down(g) ? restore_check_done(g, ret_err) : want_running(m, g, c, ret_err);
 
 	if (rc == 0 && c->ok) {
-		g->recovery = RECOVERY_DONE;
+		restore_set_recovery(g, RECOVERY_DONE);
 		guest_note(m, g, apply_wanted(c, "keeps its present disks, without a restore").text);
 	}
+	return rc;
+}
+
+/* --force says that it runs nowhere else. A cluster restore still looks at its disks. */
+static int want_after_drill(struct model *m, struct guest *g, const struct command *c, struct err *ret_err)
+{
+	int rc = want_running(m, g, c, ret_err);
+
+	if (rc == 0)
+		restore_set_recovery(g, RECOVERY_NONE);
 	return rc;
 }
 
@@ -218,6 +228,8 @@ int apply_guest_want(struct model *m, const struct command *c, struct err *ret_e
 		return -EBUSY;
 	if (c->desired == DESIRED_RUNNING && g->recovery == RECOVERY_PENDING)
 		return want_unrestored(m, g, c, ret_err);
+	if (c->desired == DESIRED_RUNNING && g->recovery == RECOVERY_DRILL && c->ok)
+		return want_after_drill(m, g, c, ret_err);
 	return wants[c->desired](m, g, c, ret_err);
 }
 

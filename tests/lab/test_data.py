@@ -73,6 +73,7 @@ def test_apply_costs_no_data(cluster):
     assert "which is older" in obstacles("", "shop-older")
     assert "was created empty" in obstacles("volume shop-new 1M\n", "shop-new")
     assert not obstacles("volume shop-new 1M\n", "shop", "shop-new")
+    assert "its disk default/shop-new would be swapped for default/second" in obstacles("volume first 1M\nvolume second 1M\n", "first", "second")
 
     cluster.ask("guest", "start", "shop")
     cluster.ask("guest", "save", "shop")

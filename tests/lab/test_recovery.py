@@ -78,7 +78,7 @@ def test_a_drill_and_then_the_real_thing(own):
     (own.lab.folder / "srv/starts/site").write_text("guest web running\n")
     shutil.copy(own.lab.folder / "srv/site/web.json", own.lab.folder / "srv/starts")
     applied = say(own, "apply", "/srv/starts")
-    assert applied.returncode == REFUSED and "may still run in the cluster that owns repository nas" in applied.stdout, applied
+    assert applied.returncode == REFUSED and "may still run in the old cluster" in applied.stdout, applied
 
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
     assert is_back(own) and own.ask("repository", "show", "nas")["passphrase"]
@@ -113,12 +113,13 @@ def test_no_guest_starts_on_other_data_than_its_newest_backup(own):
     assert {guest["name"]: guest["desired"] for guest in own.ask("guest", "list")} == {"app": "stopped", "db": "running", "web": "stopped"}
     assert "the backups of app, web failed" in refusal(lambda: own.ask("backup", "job", "run", "nightly")).text
     assert len(list((directory / "db").iterdir())) > 1 and max((directory / "web").iterdir()) == newest
-    for words in (("guest", "start", "web"), ("backup", "create", "web")):
+    for words in (("guest", "start", "web"), ("plan", "start", "web"), ("backup", "create", "web")):
         assert "not restored yet" in refusal(lambda: own.ask(*words)).text
     assert "it is not restored yet" in say(own, "diff", "/srv/site").stdout and "app, web" in " ".join(own.ask("status")["alarms"])
     own.ask("guest", "destroy", "db")
     for hint in re.findall(r"`domus (backup restore .*)`", done.stdout):
         own.ask(*hint.split())
+    assert "not restored yet" not in " ".join(own.ask("status")["alarms"])
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
     assert {name: disks.seen_by(name) for name in RUNNING} == {**MARKERS, "web": ["after the drill"]}
     assert [own.guest(name)["desired"] for name in RUNNING] == ["running", "stopped", "running"]
@@ -146,6 +147,38 @@ def test_a_guest_that_was_restored_into_another_pool_stays_there(own):
     own.ask("guest", "start", "web", "--force")
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
     assert own.guest("web")["spec"]["disks"][0]["pool"] == "other" and own.ask("backup", "create", "web")
+
+
+def test_changes_between_two_runs_stay(own):
+    build_site(own)
+    lose_cluster(own, ("nas", "passphrase"))
+    own.ask("repository", "create", "nas", "/srv/nas", "--read-only")
+    own.ask(*RESTORE, timeout=300)
+    assert own.ask("repository", "show", "nas")["passphrase"]
+    own.ask("guest", "rename", "web", "shop")
+    own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
+    assert own.guest("shop")["state"] == "running" and Disks(own).seen_by("shop") == MARKERS["web"]
+    own.ask("guest", "destroy", "db")
+    own.ask("guest", "rename", "db", "store", "--force")
+    own.ask("policy", "apply", "-", stdin="prefer store on node n2 weight 1\n")
+    assert "nothing to change" in say(own, *RESTORE, "--old-cluster-is-off").stdout
+
+
+def test_a_guest_that_has_got_another_disk_waits_for_its_old_one(own):
+    directory = build_site(own)
+    own.ask("guest", "disk", "add", "web", "1M")
+    [_, late] = [disk["volume"] for disk in own.guest("web")["spec"]["disks"]]
+    await_stored(own, directory, lambda stored: late in {volume["name"] for volume in stored["volumes"]})
+    lose_cluster(own, ("nas", "passphrase"))
+    assert say(own, *RESTORE, "--old-cluster-is-off").returncode == 1
+    for volume in ("other", late):
+        own.ask("volume", "create", volume, "1M")
+    own.ask("guest", "disk", "add", "web", "other")
+    done = say(own, *RESTORE, "--old-cluster-is-off")
+    assert done.returncode == 1 and own.guest("web")["recovery"] == "pending", done
+    own.ask(*re.search(r"`domus (guest disk add .*?)`", done.stdout)[1].split())
+    own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
+    assert own.guest("web")["state"] == "running" and len(own.guest("web")["spec"]["disks"]) == 3
 
 
 def test_a_guest_stays_held_back_through_a_second_loss(own):
@@ -191,6 +224,21 @@ def test_one_damaged_backup_keeps_no_other_guest_down(own):
     own.ask("backup", "restore", "db", older.name)
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
     assert is_back(own)
+
+
+def test_a_failed_step_leaves_the_other_guests_done(own):
+    directory = build_site(own)
+    lose_cluster(own, ("nas", "passphrase"))
+    image = max((directory / "db").iterdir()) / "disk1.qcow2"
+    sound = image.read_bytes()
+    image.write_bytes(bytes(len(sound)))
+    done = say(own, *RESTORE, "--old-cluster-is-off")
+    assert done.returncode and "goes on from there" in done.stderr, done
+    own.ask("guest", "destroy", "web")
+    image.write_bytes(sound)
+    own.ask("backup", "verify", "db")
+    own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
+    assert [own.guest(name)["desired"] for name in ("web", "db")] == ["stopped", "running"] and Disks(own).seen_by("db") == MARKERS["db"]
 
 
 def test_an_interrupted_restore_leaves_no_secrets(own):

@@ -17,6 +17,7 @@ from vmlab import Machine, VmLab
 from vmlab_product import JOIN_S, ORDER_S, domus, start_agent
 
 RESTORE = "/opt/domus cluster restore /run/nas --old-cluster-is-off"
+BOTH = ["n1", "n2"]
 DRBD_DOWN = """for port in $(grep -s cs: /proc/drbd | cut -d: -f1); do drbdsetup down domus$port; done
 ! grep -s cs: /proc/drbd"""
 
@@ -64,16 +65,17 @@ def read(machine: Machine, name: str) -> str:
     return touch(machine, name, "dd if=$disk bs=4k count=1 iflag=direct 2>/dev/null | head -n 1")
 
 
-def seen_by(machine: Machine, guest: str, old: list[str]) -> str:
-    """What the guest's disk holds. @old: logical volumes of a former cluster."""
+def seen_by(machine: Machine, guest: str) -> str:
+    """What the guest's disk holds."""
     volume = domus(machine, f"guest show {guest}")["spec"]["disks"][0]["volume"]
-    [name] = set(logical_volumes(machine, volume)) - set(old)
+    [name] = logical_volumes(machine, volume)
     return read(machine, name)
 
 
 def stored_volumes(machine: Machine) -> set[str]:
+    """Those without a stale copy."""
     stored = json.loads(machine.sh("cat $(ls /run/nas/.domus/*/2*.json | tail -n 1)"))
-    return {volume["name"] for volume in stored["content"]["configuration"]["volumes"]}
+    return {volume["name"] for volume in stored["content"]["configuration"]["volumes"] if volume.get("good_on", BOTH) == BOTH}
 
 
 def lose_ledger(machines: list[Machine]) -> None:
@@ -96,7 +98,7 @@ def test_a_guest_and_then_the_cluster_come_back(cluster) -> None:
     [ruined] = logical_volumes(first, "web")
     touch(first, ruined, "echo newer | dd of=$disk bs=4k conv=sync oflag=direct 2>/dev/null")
     domus(first, "backup restore web")
-    assert seen_by(first, "web", []) == "web in the backup"
+    assert seen_by(first, "web") == "web in the backup"
     assert read(first, ruined if replicated else "web-replaced") == "newer"
 
     domus(first, "backup create web")
@@ -105,6 +107,7 @@ def test_a_guest_and_then_the_cluster_come_back(cluster) -> None:
     web = domus(first, "guest show web")["spec"]["disks"][0]["volume"]
     volumes = {volume["name"] for volume in domus(first, "volume list")}
     wait_for(lambda: stored_volumes(first) == volumes, 180, "the configuration is not stored", 2)
+    second_copies = logical_volumes(machines[1], "db")
     lose_ledger(machines)
     for machine in machines:
         for name in logical_volumes(machine, web):
@@ -112,11 +115,19 @@ def test_a_guest_and_then_the_cluster_come_back(cluster) -> None:
 
     done = first.run(RESTORE, ORDER_S)
     if replicated:
-        assert done.status == 1 and "still has an old copy" in done.out, done
-        assert read(first, survivor) == "after the backup"
-        first.sh(f"lvchange -ay vg0/{survivor} && dd if=/dev/vg0/{survivor} of=/run/db.raw bs=1M")
-        domus(first, "image import /run/db.raw fast/db")
-        done = first.run(RESTORE, ORDER_S)
+        assert done.status == 1 and "n2 may have one" in done.out, done
+        done = first.run(f"{RESTORE} --force", ORDER_S)
     assert done.status == 0, done
-    old = [survivor] if replicated else []
-    assert (seen_by(first, "web", old), seen_by(first, "db", old)) == ("web in the backup", "after the backup")
+    assert (seen_by(first, "web"), seen_by(first, "db")) == ("web in the backup", "after the backup")
+    if replicated:
+        check_adopted_copy(machines, second_copies)
+
+
+def check_adopted_copy(machines: list[Machine], old: list[str]) -> None:
+    """The second node gets a new copy of db beside its @old one, which outlives the volume."""
+    first, second = machines
+    copieskit.wait_good(first, "db")
+    [new] = set(logical_volumes(second, "db")) - set(old)
+    assert [read(second, name) for name in (*old, new)] == ["db in the backup", "after the backup"]
+    domus(first, "guest delete db --disks --yes")
+    assert [logical_volumes(machine, "db") for machine in machines] == [[], old]
