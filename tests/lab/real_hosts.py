@@ -135,6 +135,31 @@ def expect_no_complaint(host: Host) -> None:
                    "journalctl -qb -g 'lease\\shas run out' || :") == ""
 
 
+def test_the_manual_on_a_vlan(build):
+    """One VLAN is on a bond. The bridges have to come back after a reboot.
+
+    It stands before the stories, whose last site stays up until the end of this file and would starve this one.
+    """
+    story = Story(build, "debian12", vlan=True)
+    try:
+        story.site.up(NAS)
+        story.install()
+        story.set_up()
+        story.host("n1").sh("domus guest stop web1 --now")
+        side_by_side(Host.reboot, story.site.hosts)
+        story.await_guard()
+        assert [host.sh("ls /sys/class/net/br0/brif").strip() for host in story.site.hosts] == ["eth0.7", "lan", "bond0.7"]
+        story.host("n1").sh("domus guest start web1")
+        story.hear()
+    finally:
+        story.site.down()
+
+
+@pytest.mark.parametrize("suite", debroot.SUITES.values(), ids=debroot.SUITES)
+def test_lintian_of_that_release_has_no_error_and_no_warning(build, suite):
+    debroot.inside(debroot.builder(build, suite), f"{debroot.LINTIAN} *.changes", debroot.repository(build, suite))
+
+
 def test_installing_starts_nothing(story):
     story.install()
     for host in story.site.hosts:
@@ -250,25 +275,3 @@ def test_hosts_leave_and_are_purged(story):
     assert story.has_run_since(since)
     other.sh("domus guest stop web1 --now && domus setup --leave --yes")
     side_by_side(purge, (owner, other))
-
-
-def test_the_manual_on_a_vlan(build):
-    """One VLAN is on a bond. The bridges have to come back after a reboot."""
-    story = Story(build, "debian12", vlan=True)
-    try:
-        story.site.up(NAS)
-        story.install()
-        story.set_up()
-        story.host("n1").sh("domus guest stop web1 --now")
-        side_by_side(Host.reboot, story.site.hosts)
-        story.await_guard()
-        assert [host.sh("ls /sys/class/net/br0/brif").strip() for host in story.site.hosts] == ["eth0.7", "lan", "bond0.7"]
-        story.host("n1").sh("domus guest start web1")
-        story.hear()
-    finally:
-        story.site.down()
-
-
-@pytest.mark.parametrize("suite", debroot.SUITES.values(), ids=debroot.SUITES)
-def test_lintian_of_that_release_has_no_error_and_no_warning(build, suite):
-    debroot.inside(debroot.builder(build, suite), f"{debroot.LINTIAN} *.changes", debroot.repository(build, suite))
