@@ -54,7 +54,7 @@ The update does not begin (exit code 4) when
 - a host has to be emptied, and a guest cannot leave it;
 - such a host holds a replicated volume with a stale copy.
 
-The cluster checks this again before each step, and also that a guarded host is guarded again. It then waits 2 minutes, but 6 hours for copies and busy guests. A host has 15 minutes to look, 2 hours to install, and 30 minutes to reboot.
+The cluster checks this again before each step, and also that a guarded host is guarded again, and sees the pools of its guests. It then waits 2 minutes, but 6 hours for copies and busy guests. A host has 15 minutes to look, 2 hours to install, and 30 minutes to reboot.
 
 When a time is over, a program fails, or a guest's migration back fails, the update stops (exit code 1). It raises an alarm and the alert _update-stopped_, and takes no package back. Mend the cause, then say *domus cluster update* again: it goes on with its nodes and options. If a host is gone for good, *domus node remove* it first.
 

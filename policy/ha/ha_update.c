@@ -169,10 +169,10 @@ static bool bring_back(struct ha_round *r, const struct guest *g, const struct n
 static void fill(struct ha_round *r, const struct update_host *h, const struct node *n)
 {
 	const struct update_guest *away;
+	struct obstacle o;
 	size_t left = 0;
 
-	(void)h;
-	if (!node_online(n)) {
+	if (!node_online(n) || (h->changed && ha_update_lacks_pool(r->m, n->id, &o))) {
 		order_step(r, n, HOST_WAITING, "");
 		return;
 	}

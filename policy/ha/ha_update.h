@@ -16,6 +16,8 @@ struct obstacle {
 
 /* Each fills @ret and says true if it finds one. absent: a host of the update is not online. */
 bool ha_update_absent(const struct model *m, struct obstacle *ret);
+/* @node has lost a pool that the guests need to return: a share may be mounted late after a boot. */
+bool ha_update_lacks_pool(const struct model *m, uint32_t node, struct obstacle *ret);
 bool ha_update_obstacle(struct ha_round *r, const struct update_host *h, struct obstacle *ret);
 
 #endif

@@ -5,6 +5,7 @@
 #include "policy/copies.h"
 #include "policy/guard.h"
 #include "policy/majority.h"
+#include "policy/sites.h"
 
 static bool found(struct obstacle *ret, int64_t patience_us, const char *text)
 {
@@ -80,6 +81,22 @@ static bool lacks_copy(const struct model *m, uint32_t node, struct obstacle *re
 	return false;
 }
 
+bool ha_update_lacks_pool(const struct model *m, uint32_t node, struct obstacle *ret)
+{
+	const struct update_guest *away;
+
+	vec_each(away, &m->update.guests) {
+		const struct guest *g = model_guest(m, away->name);
+		const struct volume *v = g ? sites_out_of_reach(m, g, node) : NULL;
+
+		if (v && sites_lost(model_pool(m, v->pool), node))
+			return found(ret, UPDATE_PATIENCE_US,
+				     SAY(model_node_name(m, node), " does not see pool ", v->pool,
+					 " as before: mount it there"));
+	}
+	return false;
+}
+
 static bool tell_stuck(struct ha_round *r, const struct guest *g, struct obstacle *ret)
 {
 	bool busy = g->operation || model_busy_volume(r->m, g);
@@ -117,6 +134,7 @@ bool ha_update_obstacle(struct ha_round *r, const struct update_host *h, struct 
 	bool empties = update_empties(m, h);
 
 	return ha_update_absent(m, ret) || costs_majority(m, h, ret) || is_unfit(m, h, ret) ||
+	       (h->changed && ha_update_lacks_pool(m, h->node, ret)) ||
 	       ((empties || h->drained) && lacks_copy(m, h->node, ret)) ||
 	       (empties && !h->drained && keeps_guest(r, h->node, ret));
 }

@@ -271,6 +271,27 @@ static void test_waits_for_copies(void **state)
 	says(a, "gets its guests back");
 }
 
+static void test_waits_for_a_late_mount(void **state)
+{
+	struct arena *a = *state;
+
+	a->m->level = 9;
+	ORDER(a, POOL_DEFINE, .name = "p", .detail = "dir", .text = "/p");
+	for (uint32_t node = 1; node <= 3; node++)
+		ORDER(a, POOL_SEEN, .name = "p", .node = node, .size = 7);
+	ORDER(a, VOLUME_CREATE, .pool = "p", .name = "v", .size = 4096);
+	ORDER(a, REPORT_DONE, .operation = model_volume(a->m, "p", "v")->operation, .ok = true);
+	vec_push(&arena_guest(a, "web1")->volumes,
+		 (struct guest_volume){ .pool = "p", .name = "v" });
+	lookup_rebuild(a->m);
+	up_to_reboot(a);
+	ORDER(a, POOL_SEEN, .name = "p", .node = 1);
+	boot(a, 1);
+	says(a, "waits: n1 does not see pool p");
+	ORDER(a, POOL_SEEN, .name = "p", .node = 1, .size = 7);
+	assert_int_equal(arena_migrate(a, "web1"), 1);
+}
+
 static void test_guard_does_not_return(void **state)
 {
 	struct arena *a = *state;
@@ -317,6 +338,7 @@ int main(void)
 		TEST(test_host_comes_late),
 		TEST(test_host_is_removed),
 		TEST(test_failed_return),
+		TEST(test_waits_for_a_late_mount),
 		TEST(test_guest_does_not_leave),
 		TEST(test_refusals),
 		TEST(test_one_and_two_nodes),
