@@ -160,6 +160,7 @@ struct send_params {
 	uint32_t downtime_ms;			/* the first limit; the driver raises it in steps while the stream does not converge */
 	/* the driver cancels by itself when what is left to send has not become less for so long: a silent peer would hold it for ever */
 	int64_t deadline_us;
+	int64_t outage_us;			/* the last pass may take so much longer, for a network that may pause */
 	struct stream_way way;
 };
 

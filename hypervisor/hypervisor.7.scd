@@ -107,7 +107,7 @@ it is told: *resume_source* when the cluster cancelled the hand-over, else *kill
 After *cont* and *resume_source* the QEMU driver announces the guest's MAC addresses, since switches may remember them at another host.
 
 A peer that falls silent (a cut cable sends no word) is noticed in three ways: the deadline of *send*; three seconds in
-the last pass, in which the guest stands still; and *cancel_send*. QEMU sends the last pass with its main lock held and then
+the last pass, in which the guest stands still, plus the token of a ring that is slower than _fast_; and *cancel_send*. QEMU sends the last pass with its main lock held and then
 hears no command but *yank*, which its monitor's own thread carries out. This driver yanks first, and cancels only
 0.3 seconds later: a *migrate_cancel* at the start of the last pass can make QEMU 7.2 abort at the guest's next write.
 

@@ -81,7 +81,7 @@ struct qemu_send {
 	uint32_t rung_ms;	/* of the migration, when this rung began */
 	struct stream_out *stream; /* while no address has answered yet */
 	uint64_t max_bytes_per_s;
-	int64_t deadline_us;
+	int64_t deadline_us, outage_us;
 	uint32_t downtime_ms; /* the limit now in force */
 	unsigned int passes;
 	uint64_t covered, pass_end;	/* bytes of memory dealt with so far; from how many on a pass counts, 0: not known yet */

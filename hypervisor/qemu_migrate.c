@@ -177,7 +177,7 @@ static void last_pass_over(void *ctx)
 void qemu_last_pass(struct domain *d)
 {
 	if (!d->send.ending)
-		env_timer(&d->q->env, &d->send.last_pass, LAST_PASS_MAX_US, last_pass_over, d);
+		env_timer(&d->q->env, &d->send.last_pass, LAST_PASS_MAX_US + d->send.outage_us, last_pass_over, d);
 }
 
 void qemu_migration_pass(struct domain *d, const struct json_t *data)
@@ -496,6 +496,7 @@ int qemu_send(void *drv, struct domain *d, const struct send_params *params, dri
 		.max_bytes_per_s = params->max_bytes_per_s,
 		.downtime_ms = params->downtime_ms ? params->downtime_ms : 1,
 		.deadline_us = params->deadline_us,
+		.outage_us = params->outage_us,
 		.least_start = UINT64_MAX,
 		.pass_begins = true,
 	};

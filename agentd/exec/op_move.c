@@ -99,6 +99,7 @@ static void begin_send(struct job *j, struct local *l, const struct guest *g)
 		params.downtime_ms = BUSY_DOWNTIME_MS;
 	move_hosts(j->x, g, &hosts);
 	params.hosts = &hosts;
+	params.outage_us = j->x->conf.model->timing.token_ms * US_PER_MS;
 	j->asked = true;
 	j->told = env_now(&j->x->conf.env);
 	l->why[0] = '\0';

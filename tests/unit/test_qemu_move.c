@@ -289,7 +289,8 @@ static void peer_stop(struct silent_peer *p)
 	close(p->listener);
 }
 
-static void send_to_the_silent(struct fixture *f, size_t takes, struct send_params params)
+/* Returns the time until the guest ran again. */
+static int64_t send_to_the_silent(struct fixture *f, size_t takes, struct send_params params)
 {
 	struct silent_peer peer = { .takes = takes };
 	struct mono begun;
@@ -304,6 +305,7 @@ static void send_to_the_silent(struct fixture *f, size_t takes, struct send_para
 		      (double)mono_diff_us(env_now(&f->env), begun) / 1e6,
 		      heard(&f->a, DOMAIN_EV_FAILED)->why);
 	peer_stop(&peer);
+	return mono_diff_us(env_now(&f->env), begun);
 }
 
 /* A peer that falls silent while the guest runs: the deadline ends it. */
@@ -389,7 +391,8 @@ static void test_silent_peer_in_last_pass(void **state)
 
 	params.max_bytes_per_s = 32 << 20;
 	params.downtime_ms = 1000000;
-	send_to_the_silent(*state, 5 << 20, params);
+	params.outage_us = US_PER_S;
+	assert_true(send_to_the_silent(*state, 5 << 20, params) > 3500 * US_PER_MS);
 }
 
 /* A guest that a person paused stays paused when its migration fails. */
