@@ -26,6 +26,7 @@
 #	NAME.dir		that folder; main.c in it is left to a program
 #	NAME.inner		folders in it that belong to it too; of their .y and .l files bison and flex make C
 #	NAME.may		rooms that it may include and link
+#	NAME.links		rooms that it links and may not include: they implement a header of another room
 #	NAME.pkg NAME.libs	its pkg-config packages, other libraries
 #	NAME.cflags		more flags for the compiler
 #	NAME.adapters		files (% = all) that may use the loop, GLib, libqb, corosync
@@ -69,13 +70,14 @@ endif
 .SUFFIXES:
 .PHONY: all product check check-all check-unit check-lab lab-rest unit unit-programs demo lint golden bench install clean deps FORCE
 
-RULES := $(wildcard policy/rules.mk storage/rules.mk hypervisor/rules.mk agentd/rules.mk \
-	agentd/*/rules.mk tests/*/rules.mk packaging/rules.mk resource-agents/rules.mk)
+RULES := $(wildcard policy/rules.mk storage/rules.mk storage/*/rules.mk hypervisor/rules.mk hypervisor/*/rules.mk hypervisor/*/*/rules.mk \
+	agentd/*/rules.mk agentd/*/*/rules.mk agentd/*/*/*/rules.mk tests/*/rules.mk packaging/rules.mk resource-agents/rules.mk)
 include $(RULES)
 DEMO ?= tests/lab/demo.py
 
-# The rooms, those that they may use, and those that these may use.
-closure = $(sort $1 $(foreach r,$1,$($r.may) $(foreach s,$($r.may),$($s.may))))
+# The rooms, and all that they need for linking.
+needs = $(sort $1 $(foreach r,$1,$($r.may) $($r.links)))
+closure = $(if $(filter-out $1,$(call needs,$1)),$(call closure,$(call needs,$1)),$(sort $1))
 libs_of = $(foreach r,$(call closure,$1),$(B)/lib/$r.a)
 pkgs_of = $(sort $(foreach r,$(call closure,$1),$($r.pkg)))
 
@@ -156,11 +158,16 @@ $(B)/made/%.c: %.l
 	@mkdir -p $(@D)
 	$(Q)flex -o $@ $<
 
-$(FORESTS:%=$(B)/include/%): $(RULES)
-	@mkdir -p $@
-	@find $@ -type l -delete
-	@$(foreach r,$(LINKS),ln -sfn $(CURDIR)/$($r.dir) $@/$r;)
-	@touch $@
+# A room with other rooms in its directory shows only its own headers.
+PARENTS := $(foreach r,$(ROOMS),$(if $(filter $($r.dir)/%,$(foreach s,$(ROOMS),$($s.dir))),$r))
+$(foreach r,$(PARENTS),$(eval $(B)/headers/$r: $($r.dir)))
+$(PARENTS:%=$(B)/headers/%): $(RULES)
+	@rm -rf $@ && mkdir -p $@
+	@ln -s $(abspath $(wildcard $($(@F).dir)/*.h) $(addprefix $($(@F).dir)/,$($(@F).inner))) $@
+
+$(FORESTS:%=$(B)/include/%): $(RULES) | $(PARENTS:%=$(B)/headers/%)
+	@rm -rf $@ && mkdir -p $@
+	@$(foreach r,$(sort $(LINKS)),ln -s $(abspath $(if $(filter $r,$(PARENTS)),$(B)/headers/$r,$($r.dir))) $@/$r;)
 
 # The list of a library's objects: a deleted source changes it, so the library is made anew.
 $(ROOMS:%=$(B)/stamp/%): FORCE
@@ -210,7 +217,7 @@ lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a) $(B)/include/unit
 	@$(PYTHON) tests/lint/ledger_owners.py --check $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
 	@$(PYTHON) tests/lint/lint.py --self-test
 	@$(PYTHON) tests/lint/lint.py --objects $(B)/obj \
-		$(foreach r,$(ROOMS),--room "$r:$($r.dir) $($r.inner:%=$($r.dir)/%):$($r.adapters):$($r.pure)")
+		$(foreach r,$(ROOMS),--room "$r:$($r.dir) $($r.inner:%=$($r.dir)/%):$($r.adapters):$($r.pure):$($r.may)")
 
 # The packages first: what follows asks pkg-config, so it is a make of its own.
 deps:

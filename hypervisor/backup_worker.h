@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A keeper is one run of the program that writes backups and saved memory (agentd/keep):
+ * A keeper is one run of the program that writes backups and saved memory (hypervisor/qemu/backup):
  *
  *	domus-keep STEM <ORDER
  *
  * STEM begins the names of the sockets of the guest's process, and is "" for a stopped guest. ORDER is JSON, made by agentd/exec.
  * The keeper prints its result and ends with 0, or prints why it failed. When the pipe KEEPER_LINE closes, it clears up and ends.
  * The order {"sweep":true} only clears up after a keeper that was killed, and ends with 1. */
-#ifndef DOMUS_HYPERVISOR_KEEPER_H
-#define DOMUS_HYPERVISOR_KEEPER_H
+#ifndef DOMUS_HYPERVISOR_BACKUP_WORKER_H
+#define DOMUS_HYPERVISOR_BACKUP_WORKER_H
 
 #include "base/err.h"
 

@@ -11,9 +11,9 @@
 #include "base/hosts.h"
 #include "base/id.h"
 #include "base/table.h"
-#include "hypervisor/keeper.h"
-#include "hypervisor/spec.h"
-#include "hypervisor/visit.h"
+#include "hypervisor/backup_worker.h"
+#include "spec/spec.h"
+#include "hypervisor/guest_query.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -221,7 +221,7 @@ struct driver_ops {
 	/* Gives up the copies that a snapshot makes: its @done comes soon, with -ECANCELED. Nothing happens when there are none, or none any more. */
 	void (*snapshot_stop)(void *drv, struct domain *d);
 
-	/* Starts a keeper (keeper.h); @d NULL: for a guest without a process. It is no step, and the caller keeps steps away. May be NULL. */
+	/* Starts a keeper (backup_worker.h); @d NULL: for a guest without a process. It is no step, and the caller keeps steps away. May be NULL. */
 	int (*keep)(void *drv, struct domain *d, const char *order, keeper_done_fn *done, void *ctx, struct keeper **ret, struct err *ret_err);
 	/* Its @done comes soon: with -ECANCELED, unless it has succeeded. */
 	void (*keep_stop)(struct keeper *k);
@@ -239,7 +239,7 @@ struct driver_ops {
 	void (*adopt)(void *drv);
 	/* Remembers a number for as long as the process lives, over restarts of the agent (written before the call returns). 0 = none. */
 	int (*note)(void *drv, struct domain *d, uint64_t note, struct err *ret_err);
-	/* See visit.h. -EBUSY: the process does not answer, or has not answered the last visit of this kind. */
+	/* See guest_query.h. -EBUSY: the process does not answer, or has not answered the last visit of this kind. */
 	int (*visit)(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err);
 	void (*info)(void *drv, const struct domain *d, struct domain_info *ret_info);
 	void (*free)(void *drv);		/* lets go of the processes, which go on; NULL is accepted */
@@ -250,6 +250,6 @@ struct driver {
 	void *drv;
 };
 
-/* The real one (QEMU by QMP). Its own adapter to the loop: see hypervisor/qemu.h. The simulated one: hypervisor/sim.h. */
+/* The real one (QEMU by QMP). Its own adapter to the loop: see hypervisor/qemu/qemu.h. The simulated one: hypervisor/sim/sim.h. */
 
 #endif

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Visits: a look at a guest's process, or keys for it. A visit is no step: it changes no state,
  * may overlap a step, and leaves no record. */
-#ifndef DOMUS_HYPERVISOR_VISIT_H
-#define DOMUS_HYPERVISOR_VISIT_H
+#ifndef DOMUS_HYPERVISOR_GUEST_QUERY_H
+#define DOMUS_HYPERVISOR_GUEST_QUERY_H
 
 #include "base/buf.h"
 #include "base/err.h"

@@ -10,7 +10,7 @@
 #ifndef DOMUS_HYPERVISOR_OFFERS_H
 #define DOMUS_HYPERVISOR_OFFERS_H
 
-#include "spec.h"
+#include "spec/spec.h"
 
 #define OFFERS_CPU_MAX 192 /* a model with its flags */
 

@@ -4,6 +4,11 @@
 #ifndef DOMUS_HYPERVISOR_SLICE_H
 #define DOMUS_HYPERVISOR_SLICE_H
 
+/* Behind a guest's UUID: its cgroup, its run record, and a monitor for whoever checks from outside. */
+#define QEMU_CGROUP       "guest"
+#define QEMU_RECORD       "json"
+#define QEMU_GUARD_SOCKET "guard.qmp"
+
 /* The cgroup of children that write to volumes. It is frozen from a freeze's beginning to its end. */
 #define SLICE_TOOLS    "tools"
 /* UUID.frozen beside the run record: the guest was running when domus-guardd stopped it. */

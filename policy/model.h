@@ -10,12 +10,12 @@
 #include "base/table.h"
 #include "base/vec.h"
 #include "policy/fact.h"
-#include "policy/model_alert.h"
-#include "policy/model_backup.h"
-#include "policy/model_fence.h"
-#include "policy/model_guard.h"
-#include "policy/model_template.h"
-#include "policy/model_update.h"
+#include "policy/model/model_alert.h"
+#include "policy/model/model_backup.h"
+#include "policy/model/model_fence.h"
+#include "policy/model/model_guard.h"
+#include "policy/model/model_template.h"
+#include "policy/model/model_update.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -287,7 +287,7 @@ struct guest {
 	bool ready;			/* it says so itself, since it runs (CMD_REPORT_READY); goes with it in migrations */
 	VEC(struct failure) failures;	/* the oldest first; of each node the newest 32 */
 	VEC(struct move_miss) misses;	/* by node; since level 5 */
-	uint32_t last_node;		/* where its last process ended: it may come back there (room.h); 0: not known; since level 5 */
+	uint32_t last_node;		/* where its last process ended: it may come back there (node_capacity.h); 0: not known; since level 5 */
 	uint32_t frozen_on;		/* the node that lost it by expiry (guard_left_frozen); since level 7 */
 	uint64_t unlocked;		/* epoch of a process that runs without image locks (guard_lacks_locks); since level 9 */
 	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */
@@ -437,7 +437,7 @@ struct volume {
 	uint32_t site;			/* in which of its pool's sites it lies (sites.h); 0: not known; since level 5 */
 	uint64_t plugged;		/* index at which a running guest got it last: the least epoch of its tickets; since level 6 */
 	/*
-	 * A file of its name that is ours, and is not the volume (policy/carry.h): what the migration of that epoch fills, or
+	 * A file of its name that is ours, and is not the volume (policy/storage_migration.h): what the migration of that epoch fills, or
 	 * what is left to be removed by that node. Since level 6
 	 */
 	struct {

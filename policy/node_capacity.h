@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Room: what a node has to give away of each resource, by its facts and by the rules about overcommitting. */
-#ifndef DOMUS_POLICY_ROOM_H
-#define DOMUS_POLICY_ROOM_H
+#ifndef DOMUS_POLICY_NODE_CAPACITY_H
+#define DOMUS_POLICY_NODE_CAPACITY_H
 
 #include "policy/model.h"
 #include "policy/rule.h"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 ROOMS += policy
 policy.dir := policy
-policy.inner := lang apply plan ha
+policy.inner := model lang apply plan ha
 policy.may := base
 policy.cflags := -Wconversion
 policy.pure := %
@@ -25,10 +25,10 @@ $(foreach t,model model_json apply apply_change guest_states node_states ha_exit
 	device away expiry sites misses ha_company ha_limits ha_room ha_shutdown foretell pool_lock, \
 	$(eval test_$t.may := arena crowd))
 policy.units += nic
-test_nic.may := arena hypervisor
+test_nic.may := arena hypervisor spec
 
 policy.units += install
-test_install.may := arena hypervisor
+test_install.may := arena hypervisor spec
 
 policy.units += copies
 test_copies.may := arena

@@ -4,8 +4,8 @@
  * The target finds the volume's name free, has the ledger note a spare file there, and only then makes
  * that file. The hand-over swaps volume and spare in the entry that changes the owner. A spare that no
  * migration fills is removed, and never starts a guest. */
-#ifndef DOMUS_POLICY_CARRY_H
-#define DOMUS_POLICY_CARRY_H
+#ifndef DOMUS_POLICY_STORAGE_MIGRATION_H
+#define DOMUS_POLICY_STORAGE_MIGRATION_H
 
 #include "policy/model.h"
 

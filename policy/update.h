@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Questions about an update of the hosts (domus-update(7)). ha/ha_update.c decides its steps,
- * apply/apply_update.c records them, and agentd/update runs each host's program. */
+ * apply/apply_update.c records them, and agentd/daemon/update runs each host's program. */
 #ifndef DOMUS_POLICY_UPDATE_H
 #define DOMUS_POLICY_UPDATE_H
 

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 ROOMS += base
 base.dir := agentd/base
-base.pkg := glib-2.0 libqb
+base.pkg := glib-2.0 jansson libqb
 base.cflags := -Wconversion
 base.pure := err.c mem.c vec.c buf.c map.c table.c utf8.c saved.c meant.c id.c wire.c jsonw.c record.c record_json.c timers.c venv.c url.c
 base.adapters := loop.c log.c child.c

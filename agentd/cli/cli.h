@@ -128,7 +128,7 @@ struct cli {
 	bool connected;
 	bool warned;			/* the last word about it: what is shown may be old */
 	bool leaves;			/* this node is to leave: it hears nothing any more, which is no news */
-	size_t n_made;			/* volumes in all lists of made.h */
+	size_t n_made;			/* volumes in all lists of rollback.h */
 	const char *place;		/* NULL, or the file and line that errors are about */
 	const char *noun;
 	const struct cli_verb *verb;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Volumes that a verb makes on its way. While there are any, the signals that would end the
  * program are blocked: a wait notices them, and they arrive once the volumes are gone. */
-#include "made.h"
+#include "rollback.h"
 
-#include "definition.h"
+#include "cli/guest/definition.h"
 
 #include <signal.h>
 #include <string.h>

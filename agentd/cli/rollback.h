@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Volumes that a verb makes on its way, and deletes again if it fails or is interrupted. Each call
  * waits for its end, prints no result, and returns 0 or the exit code after it has told why. */
-#ifndef DOMUS_CLI_MADE_H
-#define DOMUS_CLI_MADE_H
+#ifndef DOMUS_CLI_ROLLBACK_H
+#define DOMUS_CLI_ROLLBACK_H
 
-#include "volume.h"
+#include "cli/volume/volume.h"
 
 #include "base/vec.h"
 

@@ -3,8 +3,8 @@
 #include "api_priv.h"
 #include "definitions.h"
 
-#include "hypervisor/spec_live.h"
-#include "hypervisor/spec_place.h"
+#include "spec/spec_live.h"
+#include "spec/spec_place.h"
 #include "policy/lookup.h"
 #include "policy/nic.h"
 

@@ -2,7 +2,7 @@
  * Facts of nodes and guests: showing and setting them. */
 #include "api_priv.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <string.h>
 

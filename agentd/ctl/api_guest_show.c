@@ -4,7 +4,7 @@
 #include "policy/guard.h"
 #include "definitions.h"
 #include "policy/planner.h"
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 
 #include "base/mem.h"
 

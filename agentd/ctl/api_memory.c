@@ -3,7 +3,7 @@
 #include "api_priv.h"
 #include "definitions.h"
 
-#include "hypervisor/spec_place.h"
+#include "spec/spec_place.h"
 
 void api_guest_save(void *ctx, struct call *call)
 {

@@ -2,7 +2,7 @@
  * guest.migrate. Where a node is named and cannot take the guest, the refusal says what to do instead. */
 #include "api_priv.h"
 
-#include "policy/carry.h"
+#include "policy/storage_migration.h"
 #include "policy/live.h"
 #include "policy/sites.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods about nodes. */
 #include "api_priv.h"
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 
 #include "base/mem.h"
 #include "policy/shutdown.h"

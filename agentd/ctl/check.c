@@ -8,7 +8,7 @@
 #include "policy/lookup.h"
 #include "policy/majority.h"
 #include "policy/nic.h"
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 #include "policy/guard.h"
 
 #include <inttypes.h>

@@ -4,7 +4,7 @@
 #define DOMUS_CTL_DEFINITIONS_H
 
 #include "base/jsonw.h"
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 #include "policy/model.h"
 
 /* A new definition. @cpu: see struct guest. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the machine is like on which the agent runs, for `domus check`. */
-#ifndef DOMUS_AGENTD_HOST_H
-#define DOMUS_AGENTD_HOST_H
+#ifndef DOMUS_DAEMON_HOST_H
+#define DOMUS_DAEMON_HOST_H
 
 #include "engine/engine.h"
 

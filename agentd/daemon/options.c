@@ -4,6 +4,7 @@
 
 #include "proto/methods.h"
 
+#include <errno.h>
 #include <getopt.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The command line of domus-agentd. */
-#ifndef DOMUS_AGENTD_OPTIONS_H
-#define DOMUS_AGENTD_OPTIONS_H
+#ifndef DOMUS_DAEMON_OPTIONS_H
+#define DOMUS_DAEMON_OPTIONS_H
 
-#include "hypervisor/accel.h"
+#include "hypervisor/accelerator.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Says to the cluster that this node leaves the ring for a moment. */
-#include "goodbye.h"
+#include "planned_leave.h"
 
 #include "base/log.h"
 #include "base/mem.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Says to the cluster that this node leaves the ring for a moment, so that it is neither fenced nor frozen (rule G8). */
-#ifndef DOMUS_AGENT_GOODBYE_H
-#define DOMUS_AGENT_GOODBYE_H
+#ifndef DOMUS_DAEMON_PLANNED_LEAVE_H
+#define DOMUS_DAEMON_PLANNED_LEAVE_H
 
 #include "base/child.h"
 #include "base/env.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Takes changes of corosync.conf from other hosts, one at a time. */
-#include "desk.h"
+#include "ring_config.h"
 
 #include "base/log.h"
 #include "base/mem.h"
 #include "base/mono.h"
 #include "base/wire.h"
-#include "proto/ring_desk.h"
+#include "proto/ring_config.h"
 
 #include <stdlib.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The agent's part in `domus setup`: it hands changes of corosync.conf, which other hosts ask for, to
  * domus-setup. The agent does not read them. */
-#ifndef DOMUS_DESK_H
-#define DOMUS_DESK_H
+#ifndef DOMUS_DAEMON_RING_CONFIG_H
+#define DOMUS_DAEMON_RING_CONFIG_H
 
 #include "base/child.h"
 #include "cluster/side.h"

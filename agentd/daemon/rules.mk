@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-# The agent's own files beside main.c.
-ROOMS += agent
-agent.dir := agentd
-agent.may := base hypervisor policy storage cluster fence guard engine alert proto
-agent.adapters := main.c
+ROOMS += daemon
+daemon.dir := agentd/daemon
+daemon.may := base hypervisor spec policy storage cluster fence guard engine alert proto
 
+# Only its main.c knows which driver runs.
 PROGRAMS += domus-agentd
-domus-agentd.main := agentd/main.c
-domus-agentd.may := agent base policy storage hypervisor cluster store fence pcmk proto outline exec guard engine alert update repository ctl agent
+domus-agentd.main := agentd/daemon/main.c
+domus-agentd.may := daemon base policy storage hypervisor spec qemu cluster store fence pacemaker proto outline exec guard engine alert update \
+	repository ctl
 domus-agentd.install := sbin
-MANUALS += agentd/domus-agentd.8.scd
+MANUALS += agentd/daemon/domus-agentd.8.scd

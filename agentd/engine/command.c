@@ -18,7 +18,7 @@
  */
 enum { NO_GUEST, GUEST, GUEST_WITH_NEEDS, GUEST_RECORD };
 
-/* These tables are full: what a guest's definition gets from now on stands in policy/records.c alone. */
+/* These tables are full: what a guest's definition gets from now on stands in policy/model/records.c alone. */
 static const struct field guest_rows[] = {
 	TEXT(1, guest, name),
 	ROW(2, ID, guest, uuid),

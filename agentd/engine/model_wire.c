@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The model as bytes: what its rows say (policy/records.c), and what must hold beyond them. */
+ * The model as bytes: what its rows say (policy/model/records.c), and what must hold beyond them. */
 #include "engine/model_wire.h"
 
 #include "policy/lookup.h"

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 ROOMS += engine
 engine.dir := agentd/engine
-engine.may := base policy storage hypervisor cluster fence exec proto guard
+engine.may := base policy storage hypervisor spec cluster fence exec proto guard
 engine.pkg := libcrypto
 engine.units := command state engine node_down long_move engine_snapshot engine_transfer engine_agree engine_explore
 test_state.may := crowd

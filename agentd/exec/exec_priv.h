@@ -185,7 +185,7 @@ void space_watch(struct exec *x);		/* from now on, if it does not yet */
 bool space_is_ours(const struct exec *x, const struct pool *p);	/* of the nodes that have @p; NULL: of all */
 void space_free(struct exec *x);		/* after the storage has forgotten what is under way */
 
-/* keeper.c */
+/* replicas.c */
 void keeper_watch(struct exec *x);		/* for as long as this node is a holder of a replicated pool */
 struct storage_copy keeper_copy(const struct exec *x, const struct volume *v);	/* @v may be NULL */
 
@@ -228,7 +228,7 @@ void marks_follow(struct exec *x);		/* the model has changed, or the gate is ope
 bool marks_forbid(const struct exec *x, const char *pool, struct err *ret_err);	/* its place is another pool's too, or a bare mount point: nothing is to be done to volumes there */
 bool marks_are_awaited(struct exec *x, const char *pool);	/* this agent's first look at its directory has not ended */
 
-/* room.c */
+/* thin_grow.c */
 struct growth;
 void room_look(struct exec *x, struct local *l);	/* gets its images more room, if they need some */
 /*
@@ -291,7 +291,7 @@ void step_change(struct job *j);
 void step_reset(struct job *j);
 void change_mend(struct exec *x, const struct guest *g, struct local *l);	/* plugs in what the guest has ejected */
 
-/* carry.c */
+/* storage_migration.c */
 bool carry_prepare(struct job *j, const struct guest *g);	/* true once the target has files for all that goes along */
 void carry_sweep(struct exec *x);				/* removes this node's spare files that no migration fills */
 

@@ -2,7 +2,7 @@
  * The identity of this node's present life. */
 #include "exec/incarnation.h"
 
-#include "hypervisor/qemu_proc.h"
+#include "hypervisor/by_hand.h"
 
 #include <fcntl.h>
 #include <stdio.h>
@@ -36,14 +36,13 @@ static int read_text(const char *path, char *ret, size_t size)
  */
 static int refuse_living_guests(const char *run_dir, struct err *ret_err)
 {
-	struct id uuid;
 	char guests[512];
 	int pid;
 
 	snprintf(guests, sizeof(guests), "%s/guests", run_dir);
 	if (mkdir(guests, 0700) < 0 && errno != EEXIST)
 		return err_set(ret_err, -errno, "%s: cannot be made: %s", guests, strerror(errno));
-	pid = qemu_proc_next(guests, 0, &uuid);
+	pid = by_hand_any(guests);
 	if (pid < 0)
 		return err_set(ret_err, pid, "/proc: %s: it tells whether guests still run here", strerror(-pid));
 	if (pid > 0)

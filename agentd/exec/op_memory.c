@@ -3,7 +3,7 @@
  * finds one of these operations half done lets it fail, since it cannot know how far the keeper got. */
 #include "exec_priv.h"
 
-#include "hypervisor/spec_place.h"
+#include "spec/spec_place.h"
 
 #include <stdlib.h>
 #include <string.h>

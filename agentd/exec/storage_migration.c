@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The files of volumes that go along with a migration (policy/carry.h). */
+ * The files of volumes that go along with a migration (policy/storage_migration.h). */
 #include "exec_priv.h"
 
-#include "policy/carry.h"
+#include "policy/storage_migration.h"
 #include "policy/sites.h"
 #include "policy/text.h"
 

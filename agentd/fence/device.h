@@ -28,7 +28,7 @@ struct fence_param {
 #define FENCE_PACEMAKER "pacemaker"
 #define FENCE_STONITH_ADMIN "/usr/sbin/stonith_admin"
 
-/* One call of a fence agent, by whoever runs agents here (agentd/pcmk in the product). */
+/* One call of a fence agent, by whoever runs agents here (agentd/fence/pacemaker in the product). */
 struct fence_call {
 	const char *agent;  /* a file name: fence_ipmilan */
 	const char *action; /* off, on, status, metadata */

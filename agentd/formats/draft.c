@@ -2,7 +2,7 @@
  * A definition while it is being read. Each value is checked as it comes, while its line is known. */
 #include "draft.h"
 
-#include "hypervisor/spec_keys.h"
+#include "spec/spec_keys.h"
 
 #include <ctype.h>
 #include <stdarg.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the formats share: a definition while it is being read, and tables of equivalent keys. */
-#ifndef DOMUS_FOREIGN_DRAFT_H
-#define DOMUS_FOREIGN_DRAFT_H
+#ifndef DOMUS_FORMATS_DRAFT_H
+#define DOMUS_FORMATS_DRAFT_H
 
 #include "foreign.h"
 #include "item.h"

@@ -2,8 +2,8 @@
  * Other programs' descriptions of a guest, read into a definition and written from one.
  *
  * Only the command line uses this room. It opens no file and asks no agent. */
-#ifndef DOMUS_FOREIGN_FOREIGN_H
-#define DOMUS_FOREIGN_FOREIGN_H
+#ifndef DOMUS_FORMATS_FOREIGN_H
+#define DOMUS_FORMATS_FOREIGN_H
 
 #include "base/buf.h"
 #include "base/err.h"

@@ -2,8 +2,8 @@
  * A file of any format as a tree of named values.
  *
  * A reader marks what it has understood. All else is reported, so nothing is dropped in silence. */
-#ifndef DOMUS_FOREIGN_ITEM_H
-#define DOMUS_FOREIGN_ITEM_H
+#ifndef DOMUS_FORMATS_ITEM_H
+#define DOMUS_FORMATS_ITEM_H
 
 #include "base/buf.h"
 #include "base/err.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the reader and the writer of libvirt's domain XML share. */
-#ifndef DOMUS_FOREIGN_LIBVIRT_H
-#define DOMUS_FOREIGN_LIBVIRT_H
+#ifndef DOMUS_FORMATS_LIBVIRT_H
+#define DOMUS_FORMATS_LIBVIRT_H
 
 #include "draft.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Members of an appliance's archive (.ova), which is a tar file. */
-#ifndef DOMUS_CLI_OVA_H
-#define DOMUS_CLI_OVA_H
+#ifndef DOMUS_FORMATS_OVA_H
+#define DOMUS_FORMATS_OVA_H
 
 #include "base/buf.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the reader and the writer of OVF (DMTF DSP0243) share. */
-#ifndef DOMUS_FOREIGN_OVF_H
-#define DOMUS_FOREIGN_OVF_H
+#ifndef DOMUS_FORMATS_OVF_H
+#define DOMUS_FORMATS_OVF_H
 
 #include "draft.h"
 

@@ -2,7 +2,7 @@
  * Values that a format and a definition both have, in both directions. */
 #include "draft.h"
 
-#include "hypervisor/spec_keys.h"
+#include "spec/spec_keys.h"
 
 #include <stdlib.h>
 

@@ -2,7 +2,7 @@
  * Proxmox's qm.conf(5): /etc/pve/qemu-server/NUMBER.conf. */
 #include "draft.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #define DEFAULT_MIB 512
 #define DIGITS      "0123456789"

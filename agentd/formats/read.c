@@ -2,7 +2,7 @@
  * Reads a file of any format, and names all that its reader has not understood. */
 #include "draft.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <stdlib.h>
 

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-ROOMS += foreign
-foreign.dir := agentd/foreign
-foreign.may := base hypervisor
-foreign.pkg := jansson expat
-foreign.units := foreign foreign_trip foreign_xl
-$(B)/unit/test_foreign_xl: private foreign.libs := -lxlutil -lxenlight
-MANUALS += agentd/foreign/formats.7.scd
+ROOMS += formats
+formats.dir := agentd/formats
+formats.may := base spec
+formats.pkg := jansson expat
+formats.units := foreign foreign_trip foreign_xl
+test_foreign.may := qemu
+$(B)/unit/test_foreign_xl: private formats.libs := -lxlutil -lxenlight
+MANUALS += agentd/formats/formats.7.scd

@@ -2,7 +2,7 @@
  * From what a file says to a definition that holds together. Each change gets a note. */
 #include "draft.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <ctype.h>
 

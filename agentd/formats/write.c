@@ -2,7 +2,7 @@
  * Writes a definition in any format. What the text cannot carry is found by reading it back. */
 #include "draft.h"
 
-#include "hypervisor/spec_keys.h"
+#include "spec/spec_keys.h"
 
 #include <stdlib.h>
 

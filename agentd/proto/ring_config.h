@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What domus-setup and the agents say to each other when a host joins or leaves the ring. */
-#ifndef DOMUS_PROTO_RING_DESK_H
-#define DOMUS_PROTO_RING_DESK_H
+#ifndef DOMUS_PROTO_RING_CONFIG_H
+#define DOMUS_PROTO_RING_CONFIG_H
 
 #define RING_DESK_GROUP    "domus-ring"
 #define RING_DESK_TEXT_MAX 1024

@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/wire.h"
-#include "proto/ring_desk.h"
+#include "proto/ring_config.h"
 
 #include <corosync/cmap.h>
 #include <corosync/cpg.h>

@@ -2,7 +2,7 @@
  * The running ring, and changes of its list of nodes on all hosts. All calls block.
  *
  * A change travels through the ring itself. Each agent hands it to `domus-setup --take-change`
- * (agentd/desk.h) and returns the answer, so hosts need no further port or trust. */
+ * (agentd/daemon/ring_config.h) and returns the answer, so hosts need no further port or trust. */
 #ifndef DOMUS_SETUP_RING_H
 #define DOMUS_SETUP_RING_H
 

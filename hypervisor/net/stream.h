@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Streams of migrations: TCP connections that the agent makes before it orders QEMU to migrate, and hands to QEMU. So a
  * network that does not work is found in seconds, and another one is tried. An adapter. */
-#ifndef DOMUS_HYPERVISOR_STREAM_H
-#define DOMUS_HYPERVISOR_STREAM_H
+#ifndef DOMUS_NET_STREAM_H
+#define DOMUS_NET_STREAM_H
 
 #include "base/err.h"
 #include "base/hosts.h"

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The key of one migration. Each node has an X25519 key for its life, and the ledger carries the public
  * halves. Both ends derive the migration's key from these, so no secret is sent or stored. */
-#ifndef DOMUS_HYPERVISOR_STREAM_KEY_H
-#define DOMUS_HYPERVISOR_STREAM_KEY_H
+#ifndef DOMUS_NET_STREAM_KEY_H
+#define DOMUS_NET_STREAM_KEY_H
 
-#include "driver.h"
+#include "hypervisor/driver.h"
 
 /* A plain value. */
 struct stream_key {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What both ends of a stream do alike. */
-#ifndef DOMUS_HYPERVISOR_STREAM_PRIV_H
-#define DOMUS_HYPERVISOR_STREAM_PRIV_H
+#ifndef DOMUS_NET_STREAM_PRIV_H
+#define DOMUS_NET_STREAM_PRIV_H
 
 #include <stdint.h>
 #include <sys/socket.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A guest's network interface on the host: a tap on a bridge, gone with the last descriptor. */
-#include "qemu_tap.h"
+#include "tap.h"
 
 #include "base/mem.h"
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A guest's network interface on the host: a tap on a bridge, gone with the last descriptor. */
-#ifndef DOMUS_HYPERVISOR_QEMU_TAP_H
-#define DOMUS_HYPERVISOR_QEMU_TAP_H
+#ifndef DOMUS_NET_TAP_H
+#define DOMUS_NET_TAP_H
 
 #include "base/err.h"
 #include "base/id.h"
-#include "spec.h"
+#include "spec/spec.h"
 
 #define QEMU_TAP_NAME_MAX 16
 void qemu_tap_name(const struct id *uuid, size_t index, char ret[static QEMU_TAP_NAME_MAX]);

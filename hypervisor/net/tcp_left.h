@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a process that has ended leaves to the kernel's TCP. The kernel sends it when it can, so a write can reach a
  * disk's server long after the process is gone. */
-#ifndef DOMUS_HYPERVISOR_TCP_LEFT_H
-#define DOMUS_HYPERVISOR_TCP_LEFT_H
+#ifndef DOMUS_NET_TCP_LEFT_H
+#define DOMUS_NET_TCP_LEFT_H
 
 #include <netinet/in.h>
 #include <stdbool.h>

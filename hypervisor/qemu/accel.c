@@ -16,13 +16,6 @@
 /* QEMU's own start, which says nothing about KVM: it may have to come from a busy disk. */
 #define START_TIMEOUT_US (60 * US_PER_S)
 
-static const char *const accel_names[ACCEL_MAX] = {
-	[ACCEL_AUTO] = "auto",
-	[ACCEL_KVM] = "kvm",
-	[ACCEL_TCG] = "tcg",
-};
-TABLE_DEFINE(accel, enum accel, ACCEL_MAX);
-
 struct accel_probe {
 	struct env env;
 	struct children children;

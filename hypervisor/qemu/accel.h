@@ -1,15 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Which accelerator guests get: found out by running something, once per boot of the host. */
-#ifndef DOMUS_HYPERVISOR_ACCEL_H
-#define DOMUS_HYPERVISOR_ACCEL_H
+#ifndef DOMUS_QEMU_ACCEL_H
+#define DOMUS_QEMU_ACCEL_H
 
 #include "base/child.h"
 #include "base/env.h"
 #include "base/err.h"
-#include "base/table.h"
-
-enum accel { ACCEL_AUTO, ACCEL_KVM, ACCEL_TCG, ACCEL_MAX, ACCEL_INVALID = -1 };
-TABLE_DECLARE(accel, enum accel); /* "auto", "kvm", "tcg" */
+#include "hypervisor/accelerator.h"
 
 /* Called once, from the loop, with ACCEL_KVM or ACCEL_TCG. @why is one line for a person. */
 typedef void accel_done_fn(void *ctx, enum accel accel, const char *why);

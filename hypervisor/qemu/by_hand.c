@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A guest's process on this host, found and ended without the agent. */
-#include "by_hand.h"
+#include "hypervisor/by_hand.h"
 
-#include "qemu_argv.h"
+#include "qemu/machine/qemu_argv.h"
 #include "qemu_proc.h"
+#include "qemu_record.h"
 #include "qmp.h"
 
 #include <dirent.h>
@@ -24,7 +25,7 @@
 /* ---- finding ---- */
 
 /* A record without a pid was written just before its process was started. */
-static int check_alive(const char *dir, struct qemu_record *r)
+static int check_alive(const char *dir, struct guest_process *r)
 {
 	uint64_t start = 0;
 	int rc;
@@ -41,17 +42,21 @@ static int check_alive(const char *dir, struct qemu_record *r)
 }
 
 static bool is_record_of(const char *dir, const char *file, const char *name,
-			 struct qemu_record *ret)
+			 struct guest_process *ret)
 {
 	const char *dot = strchr(file, '.');
 	char text[ID_TEXT_SIZE] = "";
+	struct qemu_record r;
 	struct id uuid;
 
 	if (!dot || dot - file != ID_TEXT_SIZE - 1 || strcmp(dot + 1, QEMU_RECORD) != 0)
 		return false;
 	memcpy(text, file, ID_TEXT_SIZE - 1);
-	return id_parse(text, &uuid) == 0 && qemu_record_read(dir, &uuid, ret, NULL) == 0 &&
-	       (!name || !strcmp(ret->name, name));
+	if (id_parse(text, &uuid) != 0 || qemu_record_read(dir, &uuid, &r, NULL) != 0)
+		return false;
+	*ret = (struct guest_process){ .uuid = r.uuid, .pid = r.pid, .start = r.start };
+	STRCPY(ret->name, r.name);
+	return !name || !strcmp(r.name, name);
 }
 
 /* A QEMU whose record is gone or damaged may be the guest that is looked for. */
@@ -72,7 +77,14 @@ static int check_no_stray(const char *dir, struct err *ret_err)
 	return pid ? err_set(ret_err, -EIO, "/proc: %s", strerror(-pid)) : -ESRCH;
 }
 
-int by_hand_find(const char *dir, const char *name, struct qemu_record *ret, struct err *ret_err)
+int by_hand_any(const char *dir)
+{
+	struct id uuid;
+
+	return qemu_proc_next(dir, 0, &uuid);
+}
+
+int by_hand_find(const char *dir, const char *name, struct guest_process *ret, struct err *ret_err)
 {
 	DIR *folder = opendir(dir);
 	const struct dirent *file;
@@ -164,7 +176,7 @@ static bool ask_monitor(struct ending *e, const char *suffix)
 		if (msg.kind == QMP_GREETING)
 			send_commands(e, fd);
 		else if (msg.kind == QMP_RETURN)
-			STRCPY(e->status, qmp_str(msg.data, "status"));
+			STRCPY(e->status, jsonr_str(msg.data, "status"));
 		qmp_msg_clear(&msg);
 	}
 	qmp_reader_free(&reader);
@@ -197,11 +209,11 @@ static int end_process(struct ending *e, unsigned grace_s, unsigned kill_s)
 	return await_end(e, kill_s * INT64_C(1000)) ? 0 : -ETIMEDOUT;
 }
 
-int by_hand_end(const char *dir, const struct qemu_record *record, unsigned grace_s,
+int by_hand_end(const char *dir, const struct guest_process *process, unsigned grace_s,
 		unsigned kill_s, struct err *ret_err)
 {
-	struct ending e = { dir, &record->uuid, pidfd_open(record->pid, 0), .ran_ms = now_ms() };
-	struct qemu_record again = *record;
+	struct ending e = { dir, &process->uuid, pidfd_open(process->pid, 0), .ran_ms = now_ms() };
+	struct guest_process again = *process;
 	int rc = check_alive(dir, &again); /* the descriptor must not be that of a later process */
 
 	if (rc == 0)
@@ -210,6 +222,7 @@ int by_hand_end(const char *dir, const struct qemu_record *record, unsigned grac
 		close(e.pidfd);
 	if (rc == 0 || rc == -ESRCH)
 		return 0;
-	return err_set(ret_err, rc, "process %d of %s does not end: %s", record->pid, record->name,
+	return err_set(ret_err, rc, "process %d of %s does not end: %s", process->pid,
+		       process->name,
 		       rc == -ETIMEDOUT ? "it is killed, but hangs in the kernel" : strerror(-rc));
 }

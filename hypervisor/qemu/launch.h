@@ -5,8 +5,8 @@
  *
  * starts QEMU in a session of its own and in the folder HOME, and ends with 0 once QEMU answers at the
  * socket MONITOR. Otherwise it prints QEMU's words. CGROUP is a folder to make and to join, or "". */
-#ifndef DOMUS_HYPERVISOR_LAUNCH_H
-#define DOMUS_HYPERVISOR_LAUNCH_H
+#ifndef DOMUS_QEMU_LAUNCH_H
+#define DOMUS_QEMU_LAUNCH_H
 
 enum { LAUNCH_HOME = 1, LAUNCH_MONITOR, LAUNCH_CGROUP, LAUNCH_WEIGHT, LAUNCH_QEMU };
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The QEMU driver: an adapter to the loop, to processes and to QEMU's sockets. */
-#ifndef DOMUS_HYPERVISOR_QEMU_H
-#define DOMUS_HYPERVISOR_QEMU_H
+#ifndef DOMUS_QEMU_QEMU_H
+#define DOMUS_QEMU_QEMU_H
 
 #include "base/child.h"
 #include "base/loop.h"
-#include "hypervisor/accel.h"
+#include "qemu/accel.h"
 #include "hypervisor/driver.h"
 
 /* Texts are copied by qemu_driver_new; NULL or 0 gives the default named here. */

@@ -86,7 +86,7 @@ static void migration_known(void *ctx, const struct err *err, const struct json_
 
 	if (d->info.state == DOMAIN_ENDING || err->code)
 		return;
-	d->info.state = adopted_state(d, d->run_state, qmp_str(data, "status"));
+	d->info.state = adopted_state(d, d->run_state, jsonr_str(data, "status"));
 	if (state_runs(d->info.state) && !d->info.was_running) {
 		d->info.was_running = true;
 		qemu_save_record(d, NULL);
@@ -110,7 +110,7 @@ static void status_known(void *ctx, const struct err *err, const struct json_t *
 
 	if (d->info.state == DOMAIN_ENDING || err->code)
 		return;
-	STRCPY(d->run_state, qmp_str(data, "status"));
+	STRCPY(d->run_state, jsonr_str(data, "status"));
 	qmp_conn_call(d->qmp, "query-migrate", NULL, migration_known, d);
 }
 

@@ -78,17 +78,17 @@ static void look_after(struct domain *d, int64_t us)
 
 static bool is_copy(const json_t *thing, const char *key)
 {
-	return strncmp(qmp_str(thing, key), COPY, strlen(COPY)) == 0;
+	return strncmp(jsonr_str(thing, key), COPY, strlen(COPY)) == 0;
 }
 
 static unsigned disk_of(const json_t *job)
 {
-	return (unsigned)strtoul(qmp_str(job, "id") + strlen(COPY), NULL, 10) % SPEC_DRIVES_MAX;
+	return (unsigned)strtoul(jsonr_str(job, "id") + strlen(COPY), NULL, 10) % SPEC_DRIVES_MAX;
 }
 
 static bool has_ended(const json_t *job)
 {
-	return strcmp(qmp_str(job, "status"), "concluded") == 0;
+	return strcmp(jsonr_str(job, "status"), "concluded") == 0;
 }
 
 static void nodes_known(void *ctx, const struct err *err, const struct json_t *data)
@@ -99,7 +99,7 @@ static void nodes_known(void *ctx, const struct err *err, const struct json_t *d
 
 	json_array_foreach (data, i, node)
 		if (is_copy(node, "node-name"))
-			call_named(d, "blockdev-del", "node-name", qmp_str(node, "node-name"));
+			call_named(d, "blockdev-del", "node-name", jsonr_str(node, "node-name"));
 	/* QEMU does one thing after the other: when this is answered, they are closed. */
 	if (!err->code)
 		qmp_conn_call(d->qmp, "query-status", NULL, d->copies.closed, d);
@@ -119,8 +119,8 @@ static bool go_on(struct domain *d, const json_t *jobs)
 		if (!is_copy(job, "id"))
 			continue;
 		d->copies.disks |= UINT64_C(1) << disk_of(job);
-		if (*qmp_str(job, "error"))
-			fails(d, -EIO, qmp_str(job, "error"));
+		if (*jsonr_str(job, "error"))
+			fails(d, -EIO, jsonr_str(job, "error"));
 		if (has_ended(job))
 			d->copies.ended |= UINT64_C(1) << disk_of(job);
 		else
@@ -146,7 +146,7 @@ static bool end_all(struct domain *d, const json_t *jobs)
 		if (!is_copy(job, "id"))
 			continue;
 		any = true;
-		call_named(d, has_ended(job) ? "job-dismiss" : "job-cancel", "id", qmp_str(job, "id"));
+		call_named(d, has_ended(job) ? "job-dismiss" : "job-cancel", "id", jsonr_str(job, "id"));
 	}
 	return any;
 }

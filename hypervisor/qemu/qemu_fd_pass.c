@@ -54,7 +54,7 @@ static bool open_to_user(const struct domain *d, int fd, int flags, const struct
 /* A file that cannot be opened keeps its name, so that QEMU's answer names it. */
 static void lend_file(struct loan *l, json_t *node, int flags)
 {
-	const char *path = qmp_str(node, "filename");
+	const char *path = jsonr_str(node, "filename");
 	int fd = open(path, flags | O_CLOEXEC, 0600);
 	_cleanup_(mem_freep) char *link = NULL;
 	char number[16], args[48];
@@ -125,10 +125,11 @@ static void lend_chain(struct loan *l, json_t *node)
 		json_t *file = json_object_get(node, "file") ?: node;
 		int mode = json_is_true(json_object_get(node, "read-only")) ? O_RDONLY : O_RDWR;
 
-		if (!strcmp(qmp_str(node, "driver"), "qcow2") && !json_object_get(node, "backing"))
-			json_object_set_new(
-				node, "backing",
-				base_of(qmp_str(file, "filename"), json_object_get(node, "cache")));
+		if (!strcmp(jsonr_str(node, "driver"), "qcow2") &&
+		    !json_object_get(node, "backing"))
+			json_object_set_new(node, "backing",
+					    base_of(jsonr_str(file, "filename"),
+						    json_object_get(node, "cache")));
 		direct = is_direct(node, direct);
 		lend_file(l, file, mode | (is_direct(file, direct) ? O_DIRECT : 0));
 		node = json_object_get(node, "backing");

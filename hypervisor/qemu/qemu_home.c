@@ -64,8 +64,8 @@ static void copy_in(const struct domain *d, int folder, const char *file, const 
 
 void qemu_home_secrets(const struct domain *d, json_t *object)
 {
-	const char *id = qmp_str(object, "id");
-	DIR *dir = opendir(qmp_str(object, "dir"));
+	const char *id = jsonr_str(object, "id");
+	DIR *dir = opendir(jsonr_str(object, "dir"));
 	char name[320];
 
 	for (const struct dirent *e; dir && (e = readdir(dir));) {
@@ -76,7 +76,7 @@ void qemu_home_secrets(const struct domain *d, json_t *object)
 		closedir(dir);
 		json_object_set_new(object, "dir", json_sprintf("%s.d", id));
 	} else if (json_object_get(object, "file")) {
-		copy_in(d, AT_FDCWD, qmp_str(object, "file"), id);
+		copy_in(d, AT_FDCWD, jsonr_str(object, "file"), id);
 		json_object_set_new(object, "file", json_string(id));
 	}
 }

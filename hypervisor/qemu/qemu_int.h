@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the parts of the QEMU driver know of each other. */
-#ifndef DOMUS_HYPERVISOR_QEMU_INT_H
-#define DOMUS_HYPERVISOR_QEMU_INT_H
+#ifndef DOMUS_QEMU_INT_H
+#define DOMUS_QEMU_INT_H
 
 #include "base/map.h"
 #include "qemu.h"
-#include "qemu_argv.h"
-#include "qemu_plan.h"
+#include "qemu/machine/qemu_argv.h"
+#include "qemu/machine/qemu_plan.h"
 #include "qemu_proc.h"
 #include "qemu_record.h"
 #include "qmp_conn.h"
-#include "steps.h"
-#include "stream.h"
-#include "stream_key.h"
+#include "hypervisor/steps.h"
+#include "net/stream.h"
+#include "net/stream_key.h"
 
 #include <limits.h>
 #include <sys/types.h>
@@ -129,7 +129,7 @@ struct domain {
 	struct qemu_record record; /* as it stands in the run folder */
 	int pidfd;
 	int last_fdset;
-	int words; /* its standard error (qemu_words.c), or -1 */
+	int words; /* its standard error (qemu_stderr.c), or -1 */
 	struct loop_fd *pid_watch;
 	struct qmp_conn *qmp;
 	enum step step;
@@ -235,7 +235,7 @@ int qemu_home_put(const struct domain *d, const char *name, const void *data, si
 void qemu_home_secrets(const struct domain *d, struct json_t *object); /* its "file" or "dir" becomes a copy there */
 void qemu_home_remove(const struct qemu *q, const struct id *uuid);
 
-/* qemu_lend.c */
+/* qemu_fd_pass.c */
 /*
  * As qmp_conn_call, and QEMU gets the files that a blockdev-add, an object-add or a screendump names. The agent itself opens them:
  * not for places that may hang.
@@ -266,7 +266,7 @@ int qemu_state_argv(struct domain *d, const struct domain_args *args, struct err
 int qemu_state_prepare(struct domain *d, child_done_fn *done, struct err *ret_err); /* runs it as d->child; @done gets @d */
 bool qemu_tpm_end(const struct domain *d); /* kills the guest's swtpm; true once there is none */
 
-/* qemu_keep.c */
+/* qemu_backup_worker.c */
 int qemu_keep(void *drv, struct domain *d, const char *order, keeper_done_fn *done, void *ctx, struct keeper **ret, struct err *ret_err);
 void qemu_keep_stop(struct keeper *k);
 void qemu_keepers_forget(struct qemu *q); /* they clear up by themselves */
@@ -311,7 +311,7 @@ void qemu_copies_end(struct domain *d, qmp_done_fn *closed);
  */
 void qemu_copies_ended(struct domain *d);
 
-/* qemu_room.c: images that fill their devices. */
+/* qemu_thin_grow.c: images that fill their devices. */
 /* Its state is known anew: a guest that runs is watched, and one whose disk failed may stand for want of space. */
 void qemu_room_begin(struct domain *d);
 void qemu_room_event(struct domain *d, const struct json_t *data);
@@ -347,7 +347,7 @@ void qemu_press_on(struct domain *d);
 void qemu_port_ask(struct domain *d);
 void qemu_port_event(struct domain *d, const struct json_t *data);
 
-/* qemu_visit.c, qemu_usage.c, qemu_ping.c: see visit.h. */
+/* qemu_guest_query.c, qemu_usage.c, qemu_ping.c: see guest_query.h. */
 int qemu_visit(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err);
 void qemu_visit_done(struct domain *d, enum visit_kind kind, const struct visit_result *result);
 void qemu_ping(struct domain *d);
@@ -362,7 +362,7 @@ void qemu_adopt_ask(struct domain *d);
 void qemu_adopt_known(struct domain *d); /* tells found(), if that is owed */
 void qemu_adopt_check(struct qemu *q); /* tells adopted() when nothing is owed any more */
 
-/* qemu_words.c: keeps QEMU's standard error beyond its end. */
+/* qemu_stderr.c: keeps QEMU's standard error beyond its end. */
 void qemu_words_keep(struct domain *d);
 /* Tells once, as DOMAIN_EV_OBJECTS, what a receiving QEMU complains of. */
 void qemu_words_tell(struct domain *d);
@@ -370,18 +370,18 @@ void qemu_words_tell(struct domain *d);
 void qemu_words_explain_end(struct domain *d, struct buf *out);
 void qemu_words_drop(struct domain *d);
 
-/* qemu_way.c */
+/* qemu_parameters.c */
 #define QEMU_TLS "migration-key"
 void qemu_way_set(struct domain *d, bool source, qmp_done_fn *done); /* @done has to look at d->way_failed too */
 qmp_done_fn qemu_way_must; /* keeps the first error there */
 
-/* qemu_ladder.c: another pass over the memory begins. */
+/* qemu_converge.c: another pass over the memory begins. */
 void qemu_ladder_progress(struct domain *d, uint64_t covered_bytes);
 void qemu_ladder_pass(struct domain *d);
 /* Takes note of info.remaining_bytes. True if the migration has come closer to its end, which extends its deadline. */
 bool qemu_ladder_advance(struct domain *d);
 
-/* qemu_carry.c */
+/* qemu_storage_migration.c */
 unsigned qemu_carry_count(const struct domain *d);
 void qemu_carry_plan(struct domain *d, const struct domain_args *args); /* adds to d->change.plan */
 void qemu_carry_export(struct domain *d, const char *host, uint16_t port);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The QEMU driver: what guests can have on this node. A QEMU without a machine is asked once. */
-#include "offers.h"
+#include "hypervisor/offers.h"
 #include "qemu_int.h"
 
 #include <ctype.h>
@@ -17,7 +17,7 @@ enum { MODELS = 1, FLAGS, VERSION, MACHINES };
 /* The 80 details of nested VMX would crowd other words out of a node's record. */
 static void put_host_cpu(const json_t *props, struct buf *out)
 {
-	const char *vendor = qmp_str(props, "vendor"), *name;
+	const char *vendor = jsonr_str(props, "vendor"), *name;
 	json_t *value;
 
 	buf_str(out, "vendor:");
@@ -31,7 +31,7 @@ static void put_host_cpu(const json_t *props, struct buf *out)
 
 static void put_answer(const struct qmp_msg *msg, struct buf *out)
 {
-	const json_t *flags = qmp_object(qmp_object(msg->data, "model"), "props"), *item;
+	const json_t *flags = jsonr_object(jsonr_object(msg->data, "model"), "props"), *item;
 	size_t i;
 
 	for (const char *const *flag = offers_flags; msg->id == FLAGS && *flag; flag++)
@@ -41,10 +41,10 @@ static void put_answer(const struct qmp_msg *msg, struct buf *out)
 		put_host_cpu(flags, out);
 	if (msg->id == VERSION)
 		buf_printf(out, "qemu:%u.%u ",
-			   (unsigned)qmp_u64(qmp_object(msg->data, "qemu"), "major"),
-			   (unsigned)qmp_u64(qmp_object(msg->data, "qemu"), "minor"));
+			   (unsigned)jsonr_u64(jsonr_object(msg->data, "qemu"), "major"),
+			   (unsigned)jsonr_u64(jsonr_object(msg->data, "qemu"), "minor"));
 	json_array_foreach(msg->data, i, item) {
-		const char *name = qmp_str(item, "name");
+		const char *name = jsonr_str(item, "name");
 
 		if (!spec_name_ok(name))
 			continue;

@@ -67,9 +67,9 @@ static bool can_hear(const json_t *ports)
 	size_t i;
 
 	json_array_foreach(ports, i, port)
-		if (!strcmp(qmp_str(port, "label"), QEMU_PORT_CHARDEV))
+		if (!strcmp(jsonr_str(port, "label"), QEMU_PORT_CHARDEV))
 			return json_is_true(json_object_get(port, "frontend-open")) &&
-			       !strncmp(qmp_str(port, "filename"), UNUSED_PREFIX,
+			       !strncmp(jsonr_str(port, "filename"), UNUSED_PREFIX,
 					strlen(UNUSED_PREFIX));
 	return false;
 }

@@ -19,7 +19,7 @@ static void take(struct domain *d, bool open)
 
 void qemu_port_event(struct domain *d, const struct json_t *data)
 {
-	if (strcmp(qmp_str(data, "id"), QEMU_PORT_DEVICE) == 0)
+	if (strcmp(jsonr_str(data, "id"), QEMU_PORT_DEVICE) == 0)
 		take(d, json_is_true(json_object_get(data, "open")));
 }
 
@@ -32,7 +32,7 @@ static void ports_known(void *ctx, const struct err *err, const struct json_t *d
 	if (err->code || d->info.state == DOMAIN_ENDING)
 		return;
 	json_array_foreach(data, i, port)
-		if (strcmp(qmp_str(port, "label"), QEMU_PORT_CHARDEV) == 0)
+		if (strcmp(jsonr_str(port, "label"), QEMU_PORT_CHARDEV) == 0)
 			take(d, json_is_true(json_object_get(port, "frontend-open")));
 }
 

@@ -2,8 +2,8 @@
  * Guests' processes as /proc shows them. */
 #include "qemu_proc.h"
 
-#include "qemu_argv.h"
-#include "qemu_parts.h"
+#include "qemu/machine/qemu_argv.h"
+#include "qemu/machine/qemu_parts.h"
 
 #include <dirent.h>
 #include <fcntl.h>

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Guests' processes as /proc shows them. What could not be looked at is told from what is not
  * there: a guest that is taken for gone is started again elsewhere. */
-#ifndef DOMUS_HYPERVISOR_QEMU_PROC_H
-#define DOMUS_HYPERVISOR_QEMU_PROC_H
+#ifndef DOMUS_QEMU_PROC_H
+#define DOMUS_QEMU_PROC_H
 
 #include "base/err.h"
 #include "base/id.h"

@@ -2,8 +2,8 @@
  * The run record. */
 #include "qemu_record.h"
 
-#include "qemu_argv.h"
-#include "slice.h"
+#include "qemu/machine/qemu_argv.h"
+#include "hypervisor/slice.h"
 
 #include <fcntl.h>
 #include <jansson.h>

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The run record: what an agent's successor must know of a guest's process. One file per guest, on
  * a tmpfs. */
-#ifndef DOMUS_HYPERVISOR_QEMU_RECORD_H
-#define DOMUS_HYPERVISOR_QEMU_RECORD_H
+#ifndef DOMUS_QEMU_RECORD_H
+#define DOMUS_QEMU_RECORD_H
 
 #include "base/err.h"
 #include "base/id.h"
-#include "spec.h"
-#include "tcp_left.h"
+#include "spec/spec.h"
+#include "net/tcp_left.h"
 
 /* A plain value. */
 struct qemu_record {

@@ -5,7 +5,7 @@
  * blockdev-reopen moves all disks to the new files at once. While another process holds a lock, QEMU
  * refuses that and changes nothing. The new files then stay open for the next try. */
 #include "qemu_int.h"
-#include "qemu_parts.h"
+#include "qemu/machine/qemu_parts.h"
 #include "qemu_proc.h"
 
 #include <jansson.h>
@@ -30,7 +30,7 @@ static const json_t *named(const json_t *nodes, const char *name)
 	size_t i;
 
 	json_array_foreach(nodes, i, node)
-		if (strcmp(qmp_str(node, "node-name"), name) == 0)
+		if (strcmp(jsonr_str(node, "node-name"), name) == 0)
 			return node;
 	return NULL;
 }
@@ -44,14 +44,14 @@ static const json_t *stats_of(const json_t *devices, const char *name)
 	json_array_foreach(devices, i, device)
 		for (const json_t *node = device; node;
 		     node = json_object_get(node, "parent") ?: json_object_get(node, "backing"))
-			if (strcmp(qmp_str(node, "node-name"), name) == 0)
+			if (strcmp(jsonr_str(node, "node-name"), name) == 0)
 				return node;
 	return NULL;
 }
 
 static const char *child_name(const json_t *stats, const char *role)
 {
-	return qmp_str(json_object_get(stats, role), "node-name");
+	return jsonr_str(json_object_get(stats, role), "node-name");
 }
 
 static json_t *cache_of(const json_t *node)
@@ -65,9 +65,9 @@ static json_t *file_options(const struct domain *d, const json_t *file)
 {
 	char path[PATH_MAX];
 
-	return json_pack("{s:s, s:s, s:s, s:s, s:o, s:O*}", "driver", qmp_str(file, "drv"),
+	return json_pack("{s:s, s:s, s:s, s:s, s:o, s:O*}", "driver", jsonr_str(file, "drv"),
 			 "locking", "on", "aio", "threads", "filename",
-			 qemu_real_path(d, qmp_str(file, "file"), path), "cache", cache_of(file),
+			 qemu_real_path(d, jsonr_str(file, "file"), path), "cache", cache_of(file),
 			 "read-only", json_object_get(file, "ro"));
 }
 
@@ -91,13 +91,13 @@ static json_t *add_once(struct domain *d, const char *drive, const char *suffix,
  */
 static json_t *open_base(struct domain *d, const char *drive, const json_t *stats)
 {
-	const json_t *base = named(d->relock.nodes, qmp_str(stats, "node-name"));
+	const json_t *base = named(d->relock.nodes, jsonr_str(stats, "node-name"));
 	const json_t *file = named(d->relock.nodes, child_name(stats, "parent"));
 
 	if (!base)
 		return NULL;
 	return add_once(d, drive, QEMU_DISK_BASE,
-			json_pack("{s:s, s:b, s:o, s:o}", "driver", qmp_str(base, "drv"),
+			json_pack("{s:s, s:b, s:o, s:o}", "driver", jsonr_str(base, "drv"),
 				  "read-only", 1, "cache", cache_of(base), "file",
 				  file_options(d, file)));
 }
@@ -105,16 +105,16 @@ static json_t *open_base(struct domain *d, const char *drive, const json_t *stat
 /* All options that are not repeated would fall back to their defaults. NULL: the drive has no image file. */
 static json_t *options_for(struct domain *d, const json_t *drive, const json_t *all_stats)
 {
-	const char *name = qmp_str(drive, "node-name");
+	const char *name = jsonr_str(drive, "node-name");
 	const json_t *node = named(d->relock.nodes, name), *stats = stats_of(all_stats, name);
 	const json_t *file = named(d->relock.nodes, child_name(stats, "parent"));
 	json_t *discard = json_object_get(drive, "discard"), *again;
 
-	if (strcmp(qmp_str(file, "drv"), "file") != 0)
+	if (strcmp(jsonr_str(file, "drv"), "file") != 0)
 		return NULL;
 	again = file_options(d, file);
 	json_object_set(again, "discard", discard);
-	return json_pack("{s:s, s:s, s:o, s:o*, s:o, s:O*, s:O}", "driver", qmp_str(node, "drv"),
+	return json_pack("{s:s, s:s, s:o, s:o*, s:o, s:O*, s:O}", "driver", jsonr_str(node, "drv"),
 			 "node-name", name, "file", add_once(d, name, QEMU_DISK_LOCKED, again),
 			 "backing", open_base(d, name, json_object_get(stats, "backing")), "cache",
 			 cache_of(node), "read-only", json_object_get(node, "ro"), "discard",

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The QEMU driver's part of a freeze: see slice.h. */
 #include "qemu_int.h"
-#include "slice.h"
+#include "hypervisor/slice.h"
 
 #include <fcntl.h>
 #include <stdio.h>

@@ -75,9 +75,9 @@ static void nodes_known(void *ctx, const struct err *err, const struct json_t *d
 	if (err->code || d->info.state == DOMAIN_ENDING)
 		return;
 	json_array_foreach (data, i, node) {
-		int disk = disk_in(qmp_str(node, "node-name"), "disk", QEMU_DISK_FILE);
+		int disk = disk_in(jsonr_str(node, "node-name"), "disk", QEMU_DISK_FILE);
 		char name[32], path[PATH_MAX];
-		uint64_t size = disk < 0 ? 0 : size_of(qemu_real_path(d, qmp_str(node, "file"), path));
+		uint64_t size = disk < 0 ? 0 : size_of(qemu_real_path(d, jsonr_str(node, "file"), path));
 
 		if (!size)
 			continue;
@@ -102,7 +102,7 @@ void qemu_grown(void *drv, struct domain *d)
 
 void qemu_room_event(struct domain *d, const struct json_t *data)
 {
-	int disk = disk_in(qmp_str(data, "node-name"), "disk", QEMU_DISK_FILE);
+	int disk = disk_in(jsonr_str(data, "node-name"), "disk", QEMU_DISK_FILE);
 
 	if (disk < 0 || !d->device_size[disk])
 		return;
@@ -118,10 +118,10 @@ static bool is_on_server(const char *file)
 
 bool qemu_room_may_heal(const struct json_t *block)
 {
-	const char *status = qmp_str(block, "io-status");
+	const char *status = jsonr_str(block, "io-status");
 
 	return !strcmp(status, "nospace") ||
-	       (!strcmp(status, "failed") && is_on_server(qmp_str(json_object_get(block, "inserted"), "file")));
+	       (!strcmp(status, "failed") && is_on_server(jsonr_str(json_object_get(block, "inserted"), "file")));
 }
 
 /* Of a disk in a file, or a server's, only this is known: that it took no more. */
@@ -134,7 +134,7 @@ static void status_known(void *ctx, const struct err *err, const struct json_t *
 	if (err->code || d->info.state != DOMAIN_IO_ERROR)
 		return;
 	json_array_foreach (data, i, block) {
-		int disk = disk_in(strstr(qmp_str(block, "qdev"), "vdisk") ?: "", "vdisk", "");
+		int disk = disk_in(strstr(jsonr_str(block, "qdev"), "vdisk") ?: "", "vdisk", "");
 
 		if (disk < 0 || !qemu_room_may_heal(block))
 			continue;

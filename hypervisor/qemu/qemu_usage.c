@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The QEMU driver: what a guest has used, as the kernel and QEMU count it. */
 #include "qemu_int.h"
-#include "qemu_tap.h"
+#include "net/tap.h"
 
 #include <jansson.h>
 #include <stdlib.h>

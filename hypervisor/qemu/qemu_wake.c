@@ -56,7 +56,7 @@ static void status_known(void *ctx, const struct err *err, const struct json_t *
 {
 	struct domain *d = ctx;
 
-	if (!err->code && strcmp(qmp_str(data, "status"), "suspended") == 0)
+	if (!err->code && strcmp(jsonr_str(data, "status"), "suspended") == 0)
 		qmp_conn_call(d->qmp, "system_wakeup", NULL, woken, d);
 	else
 		d->when_awake(d);

@@ -69,7 +69,7 @@ static void status_answered(void *ctx, const struct err *err, const struct json_
 
 	if (err->code || led_by_a_step(d))
 		return;
-	state = qemu_state_of(d, qmp_str(data, "status"));
+	state = qemu_state_of(d, jsonr_str(data, "status"));
 	/* While sending, running and standing still belong to the migration; an end does not. */
 	if (d->info.state == DOMAIN_SENDING) {
 		if (state >= DOMAIN_POWERED_OFF)
@@ -98,7 +98,7 @@ static void on_stop(struct domain *d, const struct json_t *data)
 
 static void on_shutdown(struct domain *d, const struct json_t *data)
 {
-	bool reboot = strcmp(qmp_str(data, "reason"), "guest-reset") == 0;
+	bool reboot = strcmp(jsonr_str(data, "reason"), "guest-reset") == 0;
 
 	d->info.rebooted = reboot;
 	if (d->info.state == DOMAIN_SENDING)
@@ -111,7 +111,7 @@ static void on_shutdown(struct domain *d, const struct json_t *data)
 static void on_panic(struct domain *d, const struct json_t *data)
 {
 	snprintf(d->cause, sizeof(d->cause), "the guest's kernel panicked");
-	if (d->info.state == DOMAIN_SENDING && strcmp(qmp_str(data, "action"), "run") != 0)
+	if (d->info.state == DOMAIN_SENDING && strcmp(jsonr_str(data, "action"), "run") != 0)
 		d->send.over = DOMAIN_CRASHED;
 	ask_status(d, data);
 }
@@ -119,7 +119,7 @@ static void on_panic(struct domain *d, const struct json_t *data)
 /* The watchdog of the chipset resets a guest whose definition asks for none. */
 static void on_watchdog(struct domain *d, const struct json_t *data)
 {
-	if (strcmp(qmp_str(data, "action"), "pause") != 0)
+	if (strcmp(jsonr_str(data, "action"), "pause") != 0)
 		return;
 	STRCPY(d->cause, "the guest hung: its watchdog ran out");
 	if (d->info.state == DOMAIN_SENDING)
@@ -128,10 +128,10 @@ static void on_watchdog(struct domain *d, const struct json_t *data)
 
 static void on_io_error(struct domain *d, const struct json_t *data)
 {
-	if (strcmp(qmp_str(data, "action"), "stop") == 0)
+	if (strcmp(jsonr_str(data, "action"), "stop") == 0)
 		snprintf(d->cause, sizeof(d->cause), "disk %.40s: %s failed: %.100s",
-			 qmp_str(data, "node-name"), qmp_str(data, "operation"),
-			 qmp_str(data, "reason"));
+			 jsonr_str(data, "node-name"), jsonr_str(data, "operation"),
+			 jsonr_str(data, "reason"));
 	ask_status(d, data);
 }
 
@@ -181,7 +181,7 @@ static void incoming_answered(void *ctx, const struct err *err, const struct jso
 	struct domain *d = ctx;
 
 	if (!err->code && d->info.state == DOMAIN_INCOMING)
-		qemu_incoming_event(d, qmp_str(data, "status"));
+		qemu_incoming_event(d, jsonr_str(data, "status"));
 }
 
 void qemu_reconnect(struct domain *d)

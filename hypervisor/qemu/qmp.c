@@ -59,35 +59,9 @@ static bool depth_ok(const char *line, size_t len)
 	return true;
 }
 
-const char *qmp_str(const json_t *object, const char *key)
-{
-	const char *s = json_string_value(json_object_get(object, key));
-
-	return s ? s : "";
-}
-
-uint64_t qmp_u64(const json_t *object, const char *key)
-{
-	json_int_t n = json_integer_value(json_object_get(object, key));
-
-	return n > 0 ? (uint64_t)n : 0;
-}
-
-const json_t *qmp_object(const json_t *object, const char *key)
-{
-	const json_t *member = json_object_get(object, key);
-
-	return json_is_object(member) ? member : NULL;
-}
-
-const char *qmp_first_str(const json_t *object, const char *array, const char *key)
-{
-	return qmp_str(json_array_get(json_object_get(object, array), 0), key);
-}
-
 static bool read_event(json_t *root, struct qmp_msg *msg)
 {
-	if (STRCPY(msg->event, qmp_str(root, "event")) < 0 || !msg->event[0])
+	if (STRCPY(msg->event, jsonr_str(root, "event")) < 0 || !msg->event[0])
 		return false;
 	msg->kind = QMP_EVENT;
 	msg->data = json_incref(json_object_get(root, "data"));
@@ -96,10 +70,10 @@ static bool read_event(json_t *root, struct qmp_msg *msg)
 
 static bool read_error(json_t *root, struct qmp_msg *msg)
 {
-	const char *desc = qmp_str(json_object_get(root, "error"), "desc");
+	const char *desc = jsonr_str(json_object_get(root, "error"), "desc");
 
 	msg->kind = QMP_ERROR;
-	msg->id = qmp_u64(root, "id");
+	msg->id = jsonr_u64(root, "id");
 	err_set(&msg->err, -EREMOTEIO, "%s", desc[0] ? desc : "QEMU gave an error without a text");
 	return true;
 }
@@ -107,7 +81,7 @@ static bool read_error(json_t *root, struct qmp_msg *msg)
 static bool read_return(json_t *root, struct qmp_msg *msg)
 {
 	msg->kind = QMP_RETURN;
-	msg->id = qmp_u64(root, "id");
+	msg->id = jsonr_u64(root, "id");
 	msg->data = json_incref(json_object_get(root, "return"));
 	return true;
 }

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * QMP's words: building commands, and reading lines from a QEMU that may be anything. Pure. */
-#ifndef DOMUS_HYPERVISOR_QMP_H
-#define DOMUS_HYPERVISOR_QMP_H
+#ifndef DOMUS_QEMU_QMP_H
+#define DOMUS_QEMU_QMP_H
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/jsonr.h"
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -48,12 +49,5 @@ void qmp_msg_clear(struct qmp_msg *msg);
  */
 void qmp_command(struct buf *out, uint64_t id, const char *execute, const char *arguments,
 		 bool oob);
-
-/* A member of an object, of the right type, or "" / 0. Any argument may be NULL. */
-const char *qmp_str(const struct json_t *object, const char *key);
-uint64_t qmp_u64(const struct json_t *object, const char *key);
-const struct json_t *qmp_object(const struct json_t *object, const char *key); /* or NULL */
-/* Member @key of the first object in the array @array. */
-const char *qmp_first_str(const struct json_t *object, const char *array, const char *key);
 
 #endif

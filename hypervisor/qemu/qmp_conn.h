@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A connection to one QEMU's monitor: handshake, commands, deadlines, events. An adapter. */
-#ifndef DOMUS_HYPERVISOR_QMP_CONN_H
-#define DOMUS_HYPERVISOR_QMP_CONN_H
+#ifndef DOMUS_QEMU_QMP_CONN_H
+#define DOMUS_QEMU_QMP_CONN_H
 
 #include "base/loop.h"
 #include "qmp.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The simulated driver: guests that take virtual time, and die and fail on demand. */
-#ifndef DOMUS_HYPERVISOR_SIM_H
-#define DOMUS_HYPERVISOR_SIM_H
+#ifndef DOMUS_SIM_SIM_H
+#define DOMUS_SIM_SIM_H
 
 #include "hypervisor/driver.h"
 

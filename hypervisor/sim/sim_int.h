@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the parts of the simulated driver know of each other. */
-#ifndef DOMUS_HYPERVISOR_SIM_INT_H
-#define DOMUS_HYPERVISOR_SIM_INT_H
+#ifndef DOMUS_SIM_INT_H
+#define DOMUS_SIM_INT_H
 
 #include "base/map.h"
 #include "sim.h"
-#include "steps.h"
+#include "hypervisor/steps.h"
 
 #define SIM_NODE_MAX    64
 #define SIM_ADDRESS_MAX 160
@@ -114,7 +114,7 @@ void sim_tell_gone(struct sim_process *p, const char *why);
 /* A new notice, for the caller to fill in. */
 struct sim_notice *sim_notice_add(struct sim_driver *drv, struct domain *d);
 
-/* sim_visit.c. */
+/* sim_guest_query.c. */
 int sim_visit(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err);
 
 /* sim_world.c: processes. */

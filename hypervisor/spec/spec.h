@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The guest specification: what a person writes to define a guest, as a checked value. */
-#ifndef DOMUS_HYPERVISOR_SPEC_H
-#define DOMUS_HYPERVISOR_SPEC_H
+#ifndef DOMUS_SPEC_SPEC_H
+#define DOMUS_SPEC_SPEC_H
 
 #include "base/buf.h"
 #include "base/err.h"

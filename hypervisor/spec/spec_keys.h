@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The keys of a definition as tables, from which it is read, written and set. */
-#ifndef DOMUS_HYPERVISOR_SPEC_KEYS_H
-#define DOMUS_HYPERVISOR_SPEC_KEYS_H
+#ifndef DOMUS_SPEC_KEYS_H
+#define DOMUS_SPEC_KEYS_H
 
 #include "spec.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Which part of a change a running guest can take at once. Pure. */
-#ifndef DOMUS_HYPERVISOR_SPEC_LIVE_H
-#define DOMUS_HYPERVISOR_SPEC_LIVE_H
+#ifndef DOMUS_SPEC_LIVE_H
+#define DOMUS_SPEC_LIVE_H
 
 #include "spec.h"
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Where disks and cards sit. A guest names its cards by their PCI addresses, and both ends of a
  * migration must agree on all addresses. So a device keeps its place for as long as it is defined. */
-#ifndef DOMUS_HYPERVISOR_SPEC_PLACE_H
-#define DOMUS_HYPERVISOR_SPEC_PLACE_H
+#ifndef DOMUS_SPEC_PLACE_H
+#define DOMUS_SPEC_PLACE_H
 
 #include "spec.h"
 

@@ -4,7 +4,7 @@
 #include "apply_priv.h"
 
 #include "policy/copies.h"
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 
 struct guest *apply_find_guest(const struct model *m, const char *name, struct err *ret_err)
 {

@@ -6,7 +6,7 @@
 #include "apply_priv.h"
 
 #include "policy/records.h"
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 #include "policy/sites.h"
 
 #include <stdlib.h>

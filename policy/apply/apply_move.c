@@ -4,7 +4,7 @@
 #include "apply_priv.h"
 #include "policy/timing.h"
 
-#include "policy/carry.h"
+#include "policy/storage_migration.h"
 #include "policy/misses.h"
 #include "policy/offer.h"
 

@@ -40,7 +40,7 @@ typedef void done_fn(struct model *m, struct guest *g, const struct operation *o
 /* apply_machine.c, apply_reboot.c */
 done_fn machine_changed, machine_not_changed, machine_reset, machine_not_reset;
 
-/* apply_carry.c: just before the owner changes. */
+/* apply_storage_migration.c: just before the owner changes. */
 void carry_hand_over(struct model *m, const struct guest *g);
 
 /* apply_repository.c; check_writable accepts NULL. */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Spare files of volumes that go along with a migration (policy/carry.h). */
+ * Spare files of volumes that go along with a migration (policy/storage_migration.h). */
 #include "apply_priv.h"
 
-#include "policy/carry.h"
+#include "policy/storage_migration.h"
 #include "policy/sites.h"
 
 #include <string.h>

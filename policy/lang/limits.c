@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Limits of live migrations, out of the rules. */
-#include "limits.h"
+#include "policy/limits.h"
 
 struct move_limits move_limits(const struct rules *rules)
 {

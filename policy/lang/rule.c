@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Rules as values: names, comparing, freeing. What a set holds stands in set.c. */
-#include "rule.h"
+#include "policy/rule.h"
 
 #include <string.h>
 

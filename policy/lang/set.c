@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Which guests or nodes a set of a rule holds. */
-#include "rule.h"
+#include "policy/rule.h"
 
 #include <string.h>
 

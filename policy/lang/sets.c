@@ -4,7 +4,7 @@
  *
  * Texts are sorted. Those that a given one begins with are found by one search: the last one that does not sort behind it, and
  * from there on what each begins with (@shorter). */
-#include "sets.h"
+#include "policy/sets.h"
 
 #include "policy/text.h"
 

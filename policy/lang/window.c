@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * When a window of the policy is open. */
-#include "window.h"
+#include "policy/window.h"
 
 #include "policy/zone.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * POSIX TZ texts: reading them, and the days on which clocks are changed. */
-#include "zone.h"
+#include "policy/zone.h"
 
 #include <errno.h>
 #include <stddef.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Mailboxes: the limit against floods, the pauses between tries, and which node sends. */
-#include "alert.h"
+#include "policy/alert.h"
 
 #include "policy/text.h"
 

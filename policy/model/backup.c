@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * When a guest's backup is due, and which node makes it. */
-#include "backup.h"
+#include "policy/backup.h"
 
 #include "base/jsonw.h"
 #include "policy/apply/volume_again.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Backup jobs: which guests they cover, and when they run. */
-#include "backup_job.h"
+#include "policy/backup_job.h"
 
 #include "base/mono.h"
 #include "policy/repository.h"

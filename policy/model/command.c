@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Commands: their names, and what they own. */
-#include "command.h"
+#include "policy/command.h"
 
 #include "policy/copies.h"
 #include "policy/lang/lang.h"

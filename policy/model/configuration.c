@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What people have configured in a cluster, as JSON. */
-#include "configuration.h"
+#include "policy/configuration.h"
 
 #include "policy/backup.h"
 #include "policy/copies.h"

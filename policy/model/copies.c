@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Which copy of a replicated volume is good, and which node may say otherwise. */
-#include "copies.h"
+#include "policy/copies.h"
 
 const struct pool *copies_pool(const struct model *m, const struct volume *v)
 {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Fence devices as the model knows them. */
-#include "device.h"
+#include "policy/device.h"
 
 #include "base/mono.h"
 #include "policy/text.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Facts: reading, showing and keeping them. */
-#include "fact.h"
+#include "policy/fact.h"
 
 #include "base/buf.h"
 #include "base/utf8.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The arithmetic of leases and waits. */
-#include "guard.h"
+#include "policy/guard.h"
 
 #include "base/mono.h"
 #include "policy/apply/lost_node.h"

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Votes that are left after a loss. */
-#include "majority.h"
+#include "policy/majority.h"
 
-#include "device.h"
-#include "watchdog.h"
+#include "policy/device.h"
+#include "policy/watchdog.h"
 
 static bool is_among(uint32_t node, const uint32_t *list, size_t n)
 {

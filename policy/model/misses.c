@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * To which nodes a guest's migrations have failed. */
-#include "misses.h"
+#include "policy/misses.h"
 
 #include "base/mono.h"
 #include "policy/text.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The model's records: making, finding and asking them. Changes are apply's. */
-#include "model.h"
+#include "policy/model.h"
 
 #include "policy/lang/lang.h"
 #include "policy/lookup.h"

@@ -3,7 +3,7 @@
 #ifndef DOMUS_POLICY_MODEL_ALERT_H
 #define DOMUS_POLICY_MODEL_ALERT_H
 
-#include "policy/model_fence.h"
+#include "policy/model/model_fence.h"
 
 #define MODEL_RECIPIENTS_MAX 8
 #define MODEL_ALERTS_MAX     128 /* that wait for one recipient */

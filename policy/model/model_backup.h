@@ -7,7 +7,7 @@
 #include "base/id.h"
 #include "base/table.h"
 #include "base/vec.h"
-#include "policy/model_sizes.h"
+#include "policy/model/model_sizes.h"
 
 #include <stdbool.h>
 #include <stdint.h>

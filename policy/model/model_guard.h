@@ -4,7 +4,7 @@
 #define DOMUS_POLICY_MODEL_GUARD_H
 
 #include "base/table.h"
-#include "policy/model_sizes.h"
+#include "policy/model/model_sizes.h"
 
 #include <stdbool.h>
 #include <stdint.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The whole model as canonical JSON, and those of its lists that have a form of their own. */
-#include "model.h"
+#include "policy/model.h"
 
 #include "base/jsonw.h"
 #include "policy/records.h"

@@ -4,7 +4,7 @@
 #define DOMUS_POLICY_MODEL_TEMPLATE_H
 
 #include "base/vec.h"
-#include "policy/model_sizes.h"
+#include "policy/model/model_sizes.h"
 
 #include <stdint.h>
 

@@ -3,7 +3,7 @@
 #ifndef DOMUS_POLICY_MODEL_UPDATE_H
 #define DOMUS_POLICY_MODEL_UPDATE_H
 
-#include "policy/model_fence.h"
+#include "policy/model/model_fence.h"
 
 enum update_state {
 	UPDATE_NONE,

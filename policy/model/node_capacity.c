@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Room on one node. */
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 
 #include "policy/lookup.h"
 

@@ -4,10 +4,10 @@
  * A row's number is in every ledger: a new row takes one that its record has never had, and the
  * level that brings it as `since`. Numbers below 150 come from level 4, whose layout still has to be
  * read (agentd/engine/model_level4.c): 1 to 99 are its first part, 101 to 149 its second. */
-#include "records.h"
+#include "policy/records.h"
 
-#include "model.h"
-#include "rows.h"
+#include "policy/model.h"
+#include "policy/rows.h"
 
 #include <string.h>
 

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The rows of the records about backups: see records.c. */
-#include "model.h"
-#include "records.h"
-#include "rows.h"
+#include "policy/model.h"
+#include "policy/records.h"
+#include "policy/rows.h"
 
 /* clang-format off */
 static const struct field turn_rows[] = {

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Repositories of backups, and the nodes that see them. */
-#include "repository.h"
+#include "policy/repository.h"
 
 #include "policy/apply/node_states.h"
 

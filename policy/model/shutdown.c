@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What rules and people say of a node that is being shut down. */
-#include "shutdown.h"
+#include "policy/shutdown.h"
 
 #include "policy/apply/node_states.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Which nodes reach which volumes. */
-#include "sites.h"
+#include "policy/sites.h"
 
 #include "policy/copies.h"
 

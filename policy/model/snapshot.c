@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Which volumes belong to a guest's snapshot. */
-#include "snapshot.h"
+#include "policy/snapshot.h"
 
 const struct guest_snapshot *snapshot_find(const struct guest *g, const char *name)
 {

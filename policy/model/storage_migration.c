@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Volumes that go along with a migration. */
-#include "policy/carry.h"
+#include "policy/storage_migration.h"
 
 #include "policy/lookup.h"
 #include "policy/sites.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Lines for people. */
-#include "text.h"
+#include "policy/text.h"
 
 #include <string.h>
 

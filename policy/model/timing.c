@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The values of the timing profiles, and what follows from them. */
-#include "timing.h"
+#include "policy/timing.h"
 
 #include "base/mono.h"
 #include "policy/device.h"

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What follows from the record of an update. */
-#include "update.h"
+#include "policy/update.h"
 
 static const char *const update_state_names[UPDATE_STATE_MAX] = {
 	[UPDATE_NONE] = "none",           [UPDATE_RUNNING] = "running",

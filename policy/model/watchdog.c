@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * How long a watchdog takes, and what a test of it would cost. */
-#include "watchdog.h"
+#include "policy/watchdog.h"
 
 #include "policy/apply/node_states.h"
 #include "policy/copies.h"

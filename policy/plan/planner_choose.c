@@ -2,7 +2,7 @@
  * The choice of a node: from the least loaded one on, as far as a better one can still come. */
 #include "planner_priv.h"
 
-#include "policy/carry.h"
+#include "policy/storage_migration.h"
 #include "policy/sites.h"
 #include "policy/text.h"
 

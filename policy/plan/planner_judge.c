@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What a node costs a guest, and what rules it out: the same for a decision and for its explanation. */
 #include "planner_priv.h"
-#include "policy/carry.h"
+#include "policy/storage_migration.h"
 
 #include "policy/misses.h"
 #include "policy/sites.h"

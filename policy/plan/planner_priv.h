@@ -7,7 +7,7 @@
 
 #include "policy/live.h"
 #include "policy/planner.h"
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 #include "policy/sets.h"
 
 #define NOWHERE UINT32_MAX

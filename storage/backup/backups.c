@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reading, checking and deleting the backups of one guest. */
-#include "shelf.h"
+#include "backups.h"
 
 #include "base/mem.h"
 #include "base/saved.h"
-#include "hypervisor/qmp.h"
-#include "hypervisor/spec.h"
+#include "base/jsonr.h"
+#include "spec/spec.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -31,11 +31,11 @@ static bool is_sound(const json_t *m, const char *id)
 	const json_t *disks = json_object_get(m, "disks");
 
 	for (size_t i = 0; i < json_array_size(disks); i++)
-		if (!spec_name_ok(qmp_str(json_array_get(disks, i), "name")))
+		if (!spec_name_ok(jsonr_str(json_array_get(disks, i), "name")))
 			return false;
-	return qmp_u64(m, "version") == SHELF_VERSION && !strcmp(qmp_str(m, "id"), id) &&
-	       is_id(qmp_str(m, "full"), "") && strcmp(qmp_str(m, "parent"), id) < 0 &&
-	       qmp_object(m, "definition") && json_array_size(disks) &&
+	return jsonr_u64(m, "version") == SHELF_VERSION && !strcmp(jsonr_str(m, "id"), id) &&
+	       is_id(jsonr_str(m, "full"), "") && strcmp(jsonr_str(m, "parent"), id) < 0 &&
+	       jsonr_object(m, "definition") && json_array_size(disks) &&
 	       json_array_size(disks) <= SPEC_VOLUMES_MAX;
 }
 
@@ -72,7 +72,7 @@ json_t *shelf_list(int shelf)
 json_t *shelf_find(const json_t *list, const char *key, const char *value)
 {
 	for (size_t i = 0; i < json_array_size(list); i++)
-		if (!strcmp(qmp_str(json_array_get(list, i), key), value))
+		if (!strcmp(jsonr_str(json_array_get(list, i), key), value))
 			return json_array_get(list, i);
 	return NULL;
 }
@@ -133,13 +133,13 @@ int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thoroug
 	char file[PATH_MAX], mark[PATH_MAX];
 	struct stat st;
 
-	snprintf(file, sizeof(file), "%s/%s.qcow2", id, qmp_str(disk, "name"));
+	snprintf(file, sizeof(file), "%s/%s.qcow2", id, jsonr_str(disk, "name"));
 	if (fstatat(shelf, file, &st, AT_SYMLINK_NOFOLLOW) < 0 || !S_ISREG(st.st_mode) ||
-	    (uint64_t)st.st_size != qmp_u64(disk, "file_bytes"))
+	    (uint64_t)st.st_size != jsonr_u64(disk, "file_bytes"))
 		return err_set(ret_err, -EIO, "%s is missing, or has another size", file);
-	snprintf(mark, sizeof(mark), "%s/%s.damaged", id, qmp_str(disk, "name"));
+	snprintf(mark, sizeof(mark), "%s/%s.damaged", id, jsonr_str(disk, "name"));
 	if (thorough)
-		return check_sum(shelf, file, mark, qmp_str(disk, "sha256"), ret_err);
+		return check_sum(shelf, file, mark, jsonr_str(disk, "sha256"), ret_err);
 	if (faccessat(shelf, mark, F_OK, 0) == 0)
 		return err_set(ret_err, -EIO, "%s was found damaged", file);
 	return 0;
@@ -148,7 +148,7 @@ int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thoroug
 int shelf_check(int shelf, const json_t *list, const json_t *backup, const char *disk,
 		bool thorough, struct err *ret_err)
 {
-	for (const char *id = qmp_str(backup, "id");; id = qmp_str(backup, "parent")) {
+	for (const char *id = jsonr_str(backup, "id");; id = jsonr_str(backup, "parent")) {
 		const json_t *part;
 
 		backup = shelf_find(list, "id", id);
@@ -188,11 +188,11 @@ void shelf_sweep(int shelf)
 int shelf_delete(int shelf, const json_t *list, const char *full, struct err *ret_err)
 {
 	for (size_t i = 0; i < json_array_size(list); i++) {
-		const char *id = qmp_str(json_array_get(list, i), "id");
+		const char *id = jsonr_str(json_array_get(list, i), "id");
 		char partial[NAME_MAX];
 
 		snprintf(partial, sizeof(partial), "%s" SHELF_PARTIAL, id);
-		if (!strcmp(qmp_str(json_array_get(list, i), "full"), full) &&
+		if (!strcmp(jsonr_str(json_array_get(list, i), "full"), full) &&
 		    (renameat(shelf, id, shelf, partial) < 0 || remove_folder(shelf, partial) < 0))
 			return err_set(ret_err, -EIO, "cannot delete %s: %s", id, strerror(errno));
 	}

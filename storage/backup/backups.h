@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A shelf is the folder PLACE/GUEST with one folder for each backup: see FILES in domus-backup(7).
  * All calls block, so the agent makes none. @shelf is a descriptor of that folder. */
-#ifndef DOMUS_SHELF_SHELF_H
-#define DOMUS_SHELF_SHELF_H
+#ifndef DOMUS_BACKUP_BACKUPS_H
+#define DOMUS_BACKUP_BACKUPS_H
 
 #include "base/err.h"
 

@@ -3,12 +3,12 @@
 #include "catalog.h"
 
 #include "retention.h"
-#include "shelf.h"
+#include "backups.h"
 
 #include "base/mem.h"
 #include "base/mono.h"
-#include "hypervisor/qmp.h"
-#include "hypervisor/spec.h"
+#include "base/jsonr.h"
+#include "spec/spec.h"
 
 #include <dirent.h>
 #include <fcntl.h>
@@ -19,7 +19,7 @@
 
 const char *catalog_uuid(const json_t *backup)
 {
-	return qmp_str(qmp_object(backup, "definition"), "uuid");
+	return jsonr_str(jsonr_object(backup, "definition"), "uuid");
 }
 
 json_t *catalog_in(const json_t *list, const char *directory)
@@ -28,14 +28,14 @@ json_t *catalog_in(const json_t *list, const char *directory)
 	size_t i;
 
 	json_array_foreach(list, i, backup)
-		if (!strcmp(qmp_str(backup, "directory"), directory))
+		if (!strcmp(jsonr_str(backup, "directory"), directory))
 			json_array_append(found, backup);
 	return found;
 }
 
 static int newest_first(const void *a, const void *b)
 {
-	return strcmp(qmp_str(*(json_t *const *)b, "id"), qmp_str(*(json_t *const *)a, "id"));
+	return strcmp(jsonr_str(*(json_t *const *)b, "id"), jsonr_str(*(json_t *const *)a, "id"));
 }
 
 void catalog_sort(json_t *list)
@@ -59,7 +59,7 @@ static void note_problem(int shelf, const json_t *list, json_t *backup)
 
 	json_array_foreach(json_object_get(backup, "disks"), i, disk)
 		sound = sound &&
-			shelf_check(shelf, list, backup, qmp_str(disk, "name"), false, &err) == 0;
+			shelf_check(shelf, list, backup, jsonr_str(disk, "name"), false, &err) == 0;
 	json_object_del(backup, "problem");
 	if (!sound)
 		json_object_set_new(backup, "problem", json_string(err.text));
@@ -100,7 +100,7 @@ static const char *uuid_named(const json_t *guests, const char *name)
 	json_t *claim;
 
 	json_object_foreach((json_t *)guests, uuid, claim)
-		if (!strcmp(qmp_str(claim, "name"), name))
+		if (!strcmp(jsonr_str(claim, "name"), name))
 			return uuid;
 	return NULL;
 }
@@ -135,7 +135,7 @@ static void add_guest(int root, const char *guest, const json_t *guests, json_t 
 	add_directory(root, guest, NULL, all);
 	if (!uuid)
 		return;
-	json_array_foreach(json_object_get(qmp_object(guests, uuid), "former"), i, former)
+	json_array_foreach(json_object_get(jsonr_object(guests, uuid), "former"), i, former)
 		add_directory(root, json_string_value(former) ?: "", uuid, all);
 	if (!has_uuid(all, uuid))
 		add_by_search(root, uuid, all);
@@ -147,7 +147,7 @@ json_t *catalog_read(int root, const char *guest, const json_t *claims)
 	json_t *all = json_array();
 
 	if (guest)
-		add_guest(root, guest, qmp_object(claims, "guests"), all);
+		add_guest(root, guest, jsonr_object(claims, "guests"), all);
 	else
 		add_all(root, all);
 	retention_judge(all, claims, time(NULL) * US_PER_S);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The backups in a repository, or in any other directory of guests' backups. All calls block. */
-#ifndef DOMUS_SHELF_CATALOG_H
-#define DOMUS_SHELF_CATALOG_H
+#ifndef DOMUS_BACKUP_CATALOG_H
+#define DOMUS_BACKUP_CATALOG_H
 
 #include <jansson.h>
 #include <stdbool.h>

@@ -4,13 +4,13 @@
 
 #include "durable.h"
 #include "seal.h"
-#include "shelf.h"
+#include "backups.h"
 
 #include "base/buf.h"
 #include "base/id.h"
 #include "base/mono.h"
 #include "base/saved.h"
-#include "hypervisor/qmp.h"
+#include "base/jsonr.h"
 #include "policy/repository.h"
 
 #include <dirent.h>
@@ -101,8 +101,8 @@ int configuration_read(int dir, const char *file, json_t **ret, struct err *ret_
 	if (saved_clean(&text, &err) < 0)
 		return err_set(ret_err, -EINVAL, "%s: %s", file, err.text);
 	whole = json_loadb(buf_cstr(&text), text.len, JSON_REJECT_DUPLICATES, NULL);
-	if (qmp_u64(whole, "version") != CONFIGURATION_VERSION ||
-	    !qmp_object(qmp_object(whole, "content"), "configuration"))
+	if (jsonr_u64(whole, "version") != CONFIGURATION_VERSION ||
+	    !jsonr_object(jsonr_object(whole, "content"), "configuration"))
 		return err_set(ret_err, -EINVAL,
 			       "%s is damaged, is no configuration, or is of a later version",
 			       file);
@@ -117,8 +117,9 @@ static char *canonical(const json_t *json)
 
 json_t *configuration_unseal(const json_t *whole, const char *key)
 {
-	_cleanup_(mem_freep) char *plain = canonical(qmp_object(whole, "content")),
-				  *secrets = seal_open(key, plain ?: "", qmp_str(whole, "sealed"));
+	_cleanup_(mem_freep) char *plain = canonical(jsonr_object(whole, "content")),
+				  *secrets =
+					  seal_open(key, plain ?: "", jsonr_str(whole, "sealed"));
 
 	return secrets ? json_loads(secrets, 0, NULL) : NULL;
 }
@@ -130,7 +131,7 @@ static json_t *images_of(int dir, const json_t *file)
 
 	if (!file || configuration_read(dir, json_string_value(file), &whole, NULL) < 0)
 		return NULL;
-	return json_incref(json_object_get(qmp_object(whole, "content"), "images"));
+	return json_incref(json_object_get(jsonr_object(whole, "content"), "images"));
 }
 
 /* An image never changes, so it is read only once. */
@@ -142,12 +143,12 @@ static json_t *sum_images(int dir, const json_t *configuration, json_t *missing)
 	size_t i;
 
 	json_array_foreach(json_object_get(configuration, "volumes"), i, volume) {
-		const char *image = qmp_str(volume, "image");
+		const char *image = jsonr_str(volume, "image");
 		char sum[SHELF_SUM_SIZE];
 
 		if (!*image)
 			continue;
-		if (*qmp_str(known, image) && faccessat(dir, image, F_OK, 0) == 0)
+		if (*jsonr_str(known, image) && faccessat(dir, image, F_OK, 0) == 0)
 			json_object_set(sums, image, json_object_get(known, image));
 		else if (shelf_sum(dir, image, false, sum, NULL) >= 0)
 			json_object_set_new(sums, image, json_string(sum));
@@ -198,13 +199,13 @@ static void delete_old_images(int dir, json_t *current)
 
 static int add_seal(json_t *whole, const json_t *request, struct err *ret_err)
 {
-	_cleanup_(mem_freep) char *plain = canonical(qmp_object(whole, "content")),
-				  *secrets = canonical(qmp_object(request, "secrets")),
+	_cleanup_(mem_freep) char *plain = canonical(jsonr_object(whole, "content")),
+				  *secrets = canonical(jsonr_object(request, "secrets")),
 				  *sealed = NULL;
 
-	if (!*qmp_str(request, "key"))
+	if (!*jsonr_str(request, "key"))
 		return 0;
-	sealed = plain && secrets ? seal_close(qmp_str(request, "key"), plain, secrets) : NULL;
+	sealed = plain && secrets ? seal_close(jsonr_str(request, "key"), plain, secrets) : NULL;
 	if (!sealed)
 		return err_set(ret_err, -EIO, "cannot encrypt the secrets");
 	json_object_set(whole, "salt", json_object_get(request, "salt"));
@@ -227,8 +228,8 @@ static int write_file(int dir, const json_t *request, json_t *missing, struct er
 	       *images = sum_images(dir, configuration, missing);
 	json_auto_t *whole =
 		json_pack("{s:i, s:{s:s, s:I, s:O?, s:o}}", "version", CONFIGURATION_VERSION,
-			  "content", "cluster_id", qmp_str(request, "cluster_id"), "time_us",
-			  (json_int_t)qmp_u64(request, "time_us"), "configuration", configuration,
+			  "content", "cluster_id", jsonr_str(request, "cluster_id"), "time_us",
+			  (json_int_t)jsonr_u64(request, "time_us"), "configuration", configuration,
 			  "images", images);
 	_cleanup_(mem_freep) char *text = NULL;
 	char name[48];
@@ -236,7 +237,7 @@ static int write_file(int dir, const json_t *request, json_t *missing, struct er
 	if (add_seal(whole, request, ret_err) < 0)
 		return -EIO;
 	text = json_dumps(whole, JSON_INDENT(1) | JSON_SORT_KEYS);
-	name_file((int64_t)qmp_u64(request, "time_us"), name);
+	name_file((int64_t)jsonr_u64(request, "time_us"), name);
 	if (durable_write(dir, name, text, ret_err) < 0)
 		return -EIO;
 	delete_old_files(dir, name);
@@ -254,11 +255,11 @@ static int make_directory(int parent, const char *name)
 int configuration_store(int root, const json_t *request, json_t *result, struct err *ret_err)
 {
 	_cleanup_(close_dir) int clusters = make_directory(root, REPOSITORY_CLUSTERS),
-				 dir = make_directory(clusters, qmp_str(request, "cluster_id"));
+				 dir = make_directory(clusters, jsonr_str(request, "cluster_id"));
 	json_t *missing;
 
 	if (dir < 0)
-		return err_set(ret_err, -EIO, "cannot write to %s: %s", qmp_str(request, "path"),
+		return err_set(ret_err, -EIO, "cannot write to %s: %s", jsonr_str(request, "path"),
 			       strerror(errno));
 	missing = json_array();
 	json_object_set_new(result, "missing", missing);

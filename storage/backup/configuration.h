@@ -4,8 +4,8 @@
  * A file is {version, salt?, sealed?, content: {cluster_id, time_us, configuration, images}}. The
  * configuration is that of policy/configuration.h. images: {NAME: SHA-256} of the templates' disks
  * beside the file. sealed holds the secrets, and authenticates the content. */
-#ifndef DOMUS_SHELF_CONFIGURATION_H
-#define DOMUS_SHELF_CONFIGURATION_H
+#ifndef DOMUS_BACKUP_CONFIGURATION_H
+#define DOMUS_BACKUP_CONFIGURATION_H
 
 #include "base/err.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Small files that appear whole or not at all. */
-#ifndef DOMUS_SHELF_DURABLE_H
-#define DOMUS_SHELF_DURABLE_H
+#ifndef DOMUS_BACKUP_DURABLE_H
+#define DOMUS_BACKUP_DURABLE_H
 
 #include "base/err.h"
 

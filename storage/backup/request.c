@@ -5,11 +5,11 @@
 #include "catalog.h"
 #include "configuration.h"
 #include "durable.h"
-#include "shelf.h"
+#include "backups.h"
 
 #include "base/id.h"
 #include "base/mem.h"
-#include "hypervisor/qmp.h"
+#include "base/jsonr.h"
 #include "policy/text.h"
 
 #include <fcntl.h>
@@ -67,7 +67,7 @@ static void set_text(const struct work *w, const char *key, const char *text)
 
 static int mark(const struct work *w)
 {
-	json_auto_t *text = json_sprintf("%s" MARK_TEXT, qmp_str(w->request, "new_id"));
+	json_auto_t *text = json_sprintf("%s" MARK_TEXT, jsonr_str(w->request, "new_id"));
 	char id[ID_TEXT_SIZE];
 	int r = read_mark(w->path, id, w->err);
 
@@ -83,7 +83,7 @@ static int mark(const struct work *w)
 
 static json_t *read_catalog(const struct work *w)
 {
-	return catalog_read(w->root, w->guest, qmp_object(w->request, "claims"));
+	return catalog_read(w->root, w->guest, jsonr_object(w->request, "claims"));
 }
 
 static int list(const struct work *w)
@@ -108,13 +108,13 @@ static int list(const struct work *w)
 
 static struct line name_of(const json_t *backup)
 {
-	return line_join((const char *const[]){ qmp_str(backup, "directory"), "/",
-						qmp_str(backup, "id"), NULL });
+	return line_join((const char *const[]){ jsonr_str(backup, "directory"), "/",
+						jsonr_str(backup, "id"), NULL });
 }
 
 static const json_t *find_named(const struct work *w, const json_t *all)
 {
-	const char *id = qmp_str(w->request, "backup");
+	const char *id = jsonr_str(w->request, "backup");
 	json_auto_t *there = catalog_in(all, w->guest ?: "");
 	const json_t *backup = shelf_find(there, "id", id);
 
@@ -128,7 +128,8 @@ static const json_t *find_named(const struct work *w, const json_t *all)
 static int read_files(const struct work *w, const json_t *all, const json_t *backup,
 		      bool whole_chain, struct err *ret_err)
 {
-	const char *only = qmp_str(w->request, "disk"), *directory = qmp_str(backup, "directory");
+	const char *only = jsonr_str(w->request, "disk"),
+		   *directory = jsonr_str(backup, "directory");
 	int shelf = openat(w->root, directory, O_DIRECTORY | O_CLOEXEC), r = 0;
 	json_auto_t *there = whole_chain ? catalog_in(all, directory) : NULL;
 	const json_t *disk;
@@ -138,13 +139,13 @@ static int read_files(const struct work *w, const json_t *all, const json_t *bac
 	if (shelf < 0)
 		return err_set(ret_err, -EIO, "%s: %s", directory, strerror(errno));
 	if (!json_object_get(backup, "disks"))
-		r = err_set(ret_err, -EIO, "%s", qmp_str(backup, "problem"));
+		r = err_set(ret_err, -EIO, "%s", jsonr_str(backup, "problem"));
 	json_array_foreach(json_object_get(backup, "disks"), i, disk) {
-		if (*only && strcmp(only, qmp_str(disk, "name")) != 0)
+		if (*only && strcmp(only, jsonr_str(disk, "name")) != 0)
 			continue;
 		if (whole_chain
-			    ? shelf_check(shelf, there, backup, qmp_str(disk, "name"), true, &err)
-			    : shelf_check_file(shelf, qmp_str(backup, "id"), disk, true, &err))
+			    ? shelf_check(shelf, there, backup, jsonr_str(disk, "name"), true, &err)
+			    : shelf_check_file(shelf, jsonr_str(backup, "id"), disk, true, &err))
 			r = err_set(ret_err, -EIO, "%s", err.text);
 	}
 	close(shelf);
@@ -169,10 +170,10 @@ static int verify_one(const struct work *w, const json_t *all)
 
 static bool is_to_verify(const struct work *w, const json_t *backup)
 {
-	const char *job = qmp_str(w->request, "job");
+	const char *job = jsonr_str(w->request, "job");
 
 	return !*job || !json_object_get(backup, "disks") ||
-	       (!strcmp(job, qmp_str(backup, "job")) &&
+	       (!strcmp(job, jsonr_str(backup, "job")) &&
 		json_is_true(json_object_get(backup, "ours")));
 }
 
@@ -203,14 +204,14 @@ static int verify(const struct work *w)
 {
 	json_auto_t *all = read_catalog(w);
 
-	return *qmp_str(w->request, "backup") ? verify_one(w, all) : verify_all(w, all);
+	return *jsonr_str(w->request, "backup") ? verify_one(w, all) : verify_all(w, all);
 }
 
 /* Deletes the chain of @backup, and adds the names of its backups to @deleted. */
 static int delete_chain(const struct work *w, const json_t *all, const json_t *backup,
 			struct name_list *deleted, struct err *ret_err)
 {
-	const char *directory = qmp_str(backup, "directory"), *full = qmp_str(backup, "full");
+	const char *directory = jsonr_str(backup, "directory"), *full = jsonr_str(backup, "full");
 	int shelf = openat(w->root, directory, O_DIRECTORY | O_CLOEXEC), r;
 	json_auto_t *there = catalog_in(all, directory);
 	const json_t *one;
@@ -221,7 +222,7 @@ static int delete_chain(const struct work *w, const json_t *all, const json_t *b
 	r = shelf_delete(shelf, there, full, ret_err);
 	close(shelf);
 	json_array_foreach(there, i, one)
-		if (r == 0 && !strcmp(qmp_str(one, "full"), full))
+		if (r == 0 && !strcmp(jsonr_str(one, "full"), full))
 			names_add(deleted, name_of(one).text);
 	return r;
 }
@@ -233,13 +234,13 @@ static void name_newest(const struct work *w, const json_t *all, const json_t *d
 	size_t i;
 
 	json_array_foreach(all, i, backup) {
-		const char *key = strcmp(qmp_str(backup, "full"), qmp_str(deleted, "full"))
+		const char *key = strcmp(jsonr_str(backup, "full"), jsonr_str(deleted, "full"))
 					  ? "newest_left"
 					  : "newest_deleted";
 
 		if (!strcmp(catalog_uuid(backup), catalog_uuid(deleted)) &&
 		    !json_object_get(w->result, key))
-			set_text(w, key, qmp_str(backup, "id"));
+			set_text(w, key, jsonr_str(backup, "id"));
 	}
 }
 
@@ -247,15 +248,15 @@ static int delete (const struct work *w)
 {
 	json_auto_t *all = read_catalog(w), *there = catalog_in(all, w->guest ?: "");
 	const json_t *backup = find_named(w, all);
-	const char *full = qmp_str(backup, "full");
+	const char *full = jsonr_str(backup, "full");
 	struct name_list deleted = { 0 };
 
 	if (!backup)
 		return -ENOENT;
-	if (strcmp(full, qmp_str(backup, "id")) != 0 && shelf_find(there, "id", full))
+	if (strcmp(full, jsonr_str(backup, "id")) != 0 && shelf_find(there, "id", full))
 		return err_set(w->err, -EINVAL,
 			       "%s is incremental, and is deleted together with its full backup %s",
-			       qmp_str(backup, "id"), full);
+			       jsonr_str(backup, "id"), full);
 	if (delete_chain(w, all, backup, &deleted, w->err) < 0)
 		return -EIO;
 	name_newest(w, all, backup);
@@ -266,7 +267,7 @@ static int delete (const struct work *w)
 static bool is_meant(const struct work *w, const json_t *backup)
 {
 	return json_is_true(json_object_get(backup, "expired")) &&
-	       (!w->guest || !strcmp(qmp_str(backup, "owner"), w->guest));
+	       (!w->guest || !strcmp(jsonr_str(backup, "owner"), w->guest));
 }
 
 /* One chain that cannot be deleted does not keep the others. */
@@ -280,7 +281,7 @@ static int prune(const struct work *w)
 
 	json_array_foreach(all, i, backup) {
 		struct line chain = line_join((const char *const[]){
-			qmp_str(backup, "directory"), "/", qmp_str(backup, "full"), NULL });
+			jsonr_str(backup, "directory"), "/", jsonr_str(backup, "full"), NULL });
 
 		if (!is_meant(w, backup) || json_object_get(done, chain.text))
 			continue;
@@ -312,7 +313,7 @@ static const struct action {
 
 static int run_action(struct work *w)
 {
-	const char *name = qmp_str(w->request, "action");
+	const char *name = jsonr_str(w->request, "action");
 	int r = -EINVAL;
 
 	w->root = open(w->path, O_DIRECTORY | O_CLOEXEC);
@@ -336,15 +337,14 @@ static json_t *look_result(int r, const struct err *err)
 
 int request_run(const json_t *request, json_t **ret_result, struct err *ret_err)
 {
-	const char *id = qmp_str(request, "id"), *guest = qmp_str(request, "guest");
+	const char *id = jsonr_str(request, "id"), *guest = jsonr_str(request, "guest");
 	json_auto_t *result = json_object();
 	struct err err = { 0 };
-	struct work w = {
-		request, qmp_str(request, "path"), *guest ? guest : NULL, -1, result, &err
-	};
+	struct work w = { request, jsonr_str(request, "path"), *guest ? guest : NULL, -1, result,
+			  &err };
 	int r = *id ? request_check_mark(w.path, id, &err) : 0;
 
-	if (!strcmp(qmp_str(request, "action"), "look")) {
+	if (!strcmp(jsonr_str(request, "action"), "look")) {
 		*ret_result = look_result(r, &err);
 		return 0;
 	}

@@ -15,8 +15,8 @@
  *	store   see configuration.h
  *
  * With a backup, guest is the subdirectory that holds it. */
-#ifndef DOMUS_SHELF_REQUEST_H
-#define DOMUS_SHELF_REQUEST_H
+#ifndef DOMUS_BACKUP_REQUEST_H
+#define DOMUS_BACKUP_REQUEST_H
 
 #include "base/err.h"
 

@@ -6,7 +6,7 @@
 
 #include "base/mem.h"
 #include "base/mono.h"
-#include "hypervisor/qmp.h"
+#include "base/jsonr.h"
 #include "policy/zone.h"
 
 #include <string.h>
@@ -30,20 +30,20 @@ static int64_t time_of(const json_t *backup)
 
 static bool is_ours(const json_t *backup, const json_t *claims, const json_t *claim)
 {
-	const char *cluster = qmp_str(backup, "cluster_id");
+	const char *cluster = jsonr_str(backup, "cluster_id");
 
-	if (time_of(backup) > 0 && time_of(backup) < (int64_t)qmp_u64(claims, "adopted_us"))
+	if (time_of(backup) > 0 && time_of(backup) < (int64_t)jsonr_u64(claims, "adopted_us"))
 		return true;
 	if (*cluster)
-		return !strcmp(cluster, qmp_str(claims, "cluster_id"));
+		return !strcmp(cluster, jsonr_str(claims, "cluster_id"));
 	return HAS(claim, "inherited") &&
-	       !strcmp(qmp_str(backup, "cluster"), qmp_str(claims, "cluster"));
+	       !strcmp(jsonr_str(backup, "cluster"), jsonr_str(claims, "cluster"));
 }
 
 static bool is_made_by(const json_t *backup, const json_t *schedule)
 {
 	return HAS(backup, "ours") && HAS(backup, "scheduled") &&
-	       !strcmp(qmp_str(backup, "job"), qmp_str(schedule, "job"));
+	       !strcmp(jsonr_str(backup, "job"), jsonr_str(schedule, "job"));
 }
 
 static void name_period(const struct period *p, const json_t *backup, const struct zone *zone,
@@ -56,20 +56,20 @@ static void name_period(const struct period *p, const json_t *backup, const stru
 	gmtime_r(&time, &tm);
 #pragma GCC diagnostic ignored "-Wformat-nonliteral"
 	if (!p->format || !strftime(ret, 32, p->format, &tm))
-		mem_strcpy(ret, 32, qmp_str(backup, "id"));
+		mem_strcpy(ret, 32, jsonr_str(backup, "id"));
 }
 
 /* Keeps the last backup of each of the newest periods. The newest of all always stays. */
 static void keep_periods(const json_t *made, const json_t *schedule, const struct period *p,
 			 bool only_sound)
 {
-	uint64_t count = qmp_u64(schedule, p->count) ?: !p->format;
+	uint64_t count = jsonr_u64(schedule, p->count) ?: !p->format;
 	char before[32] = "", period[32];
 	struct zone zone = { 0 };
 	json_t *backup;
 	size_t i;
 
-	zone_parse(qmp_str(schedule, "tz"), &zone);
+	zone_parse(jsonr_str(schedule, "tz"), &zone);
 	json_array_foreach(made, i, backup) {
 		name_period(p, backup, &zone, period);
 		if (!count || !strcmp(period, before) ||
@@ -108,7 +108,7 @@ static void judge_schedule(const json_t *backups, const json_t *schedule, int64_
 
 static json_t *chain_key(const json_t *backup)
 {
-	return json_sprintf("%s/%s", qmp_str(backup, "directory"), qmp_str(backup, "full"));
+	return json_sprintf("%s/%s", jsonr_str(backup, "directory"), jsonr_str(backup, "full"));
 }
 
 /* A backup whose manifest cannot be read may build on the one before it. */
@@ -119,7 +119,7 @@ static void keep_whole_chains(const json_t *list)
 	size_t i;
 
 	json_array_foreach(list, i, backup) {
-		const char *directory = qmp_str(backup, "directory");
+		const char *directory = jsonr_str(backup, "directory");
 		json_auto_t *key = chain_key(backup);
 
 		if (!HAS(backup, "expired") || HAS(after_unreadable, directory))
@@ -140,7 +140,7 @@ static json_t *uuids_by_name(const json_t *guests)
 	const char *uuid;
 
 	json_object_foreach((json_t *)guests, uuid, claim)
-		json_object_set_new(by_name, qmp_str(claim, "name"), json_string(uuid));
+		json_object_set_new(by_name, jsonr_str(claim, "name"), json_string(uuid));
 	return by_name;
 }
 
@@ -148,8 +148,8 @@ static void judge_owner(json_t *backup, const json_t *claims, const json_t *by_n
 {
 	static const char *const keys[] = { "ours", "owner", "namesake", "expired" };
 	const char *uuid = catalog_uuid(backup),
-		   *named = qmp_str(by_name, qmp_str(backup, "directory"));
-	const json_t *claim = qmp_object(qmp_object(claims, "guests"), uuid);
+		   *named = jsonr_str(by_name, jsonr_str(backup, "directory"));
+	const json_t *claim = jsonr_object(jsonr_object(claims, "guests"), uuid);
 
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
 		json_object_del(backup, keys[i]);
@@ -163,8 +163,8 @@ static void judge_owner(json_t *backup, const json_t *claims, const json_t *by_n
 
 void retention_judge(json_t *list, const json_t *claims, int64_t clock_us)
 {
-	int64_t now_us = (int64_t)qmp_u64(claims, "now_us");
-	const json_t *guests = qmp_object(claims, "guests"), *schedule;
+	int64_t now_us = (int64_t)jsonr_u64(claims, "now_us");
+	const json_t *guests = jsonr_object(claims, "guests"), *schedule;
 	json_auto_t *by_name = uuids_by_name(guests), *by_uuid = json_object();
 	json_t *backup, *backups;
 	const char *uuid;
@@ -177,7 +177,7 @@ void retention_judge(json_t *list, const json_t *claims, int64_t clock_us)
 		json_array_append(json_object_get(by_uuid, catalog_uuid(backup)), backup);
 	}
 	json_object_foreach(by_uuid, uuid, backups)
-		json_array_foreach(json_object_get(qmp_object(guests, uuid), "schedules"), i,
+		json_array_foreach(json_object_get(jsonr_object(guests, uuid), "schedules"), i,
 				   schedule)
 			judge_schedule(backups, schedule, clock_us < now_us ? clock_us : now_us);
 	keep_whole_chains(list);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Whose a backup is, and whether retention may delete it. Pure. */
-#ifndef DOMUS_SHELF_RETENTION_H
-#define DOMUS_SHELF_RETENTION_H
+#ifndef DOMUS_BACKUP_RETENTION_H
+#define DOMUS_BACKUP_RETENTION_H
 
 #include <jansson.h>
 #include <stdint.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Encryption by a passphrase: scrypt, then AES-256-GCM. Keys, salts and sealed texts are in hex. */
-#ifndef DOMUS_SHELF_SEAL_H
-#define DOMUS_SHELF_SEAL_H
+#ifndef DOMUS_BACKUP_SEAL_H
+#define DOMUS_BACKUP_SEAL_H
 
 #include <stdbool.h>
 

@@ -12,7 +12,7 @@
 #include "cluster/corosync.h"
 #include "engine/command.h"
 #include "engine/engine.h"
-#include "hypervisor/sim.h"
+#include "sim/sim.h"
 #include "padded.h"
 #include "store/store.h"
 #include "timing.h"

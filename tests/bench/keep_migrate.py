@@ -47,7 +47,7 @@ class Movers:
 
     @staticmethod
     def start_bare(node: Node, *more: str) -> RawGuest:
-        """With 8 KiB more, for the reason that hypervisor/qemu_argv.c gives."""
+        """With 8 KiB more, for the reason that hypervisor/qemu/machine/qemu_argv.c gives."""
         return web_guest(node, "0d000000-0000-4000-8000-000000000003", "bare", 3, "/srv/bare.raw", "-m", "131080K", *more)
 
     def turn(self, name: str) -> list[Node]:

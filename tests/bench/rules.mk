@@ -8,11 +8,11 @@ PROGRAMS += domus-bench-order domus-bench-clients domus-bench-engine domus-bench
 domus-bench-order.main := tests/bench/order.c
 domus-bench-order.may := base cluster
 domus-bench-clients.main := tests/bench/clients.c
-domus-bench-clients.may := base policy storage hypervisor fence exec cluster guard engine proto client
+domus-bench-clients.may := base policy storage hypervisor spec sim fence exec cluster guard engine proto client
 domus-bench-engine.main := tests/bench/engine.c
-domus-bench-engine.may := base policy storage hypervisor fence exec cluster store guard engine proto
+domus-bench-engine.may := base policy storage hypervisor spec sim fence exec cluster store guard engine proto
 domus-bench-state.main := tests/bench/state.c
-domus-bench-state.may := base policy storage hypervisor fence exec cluster guard engine proto
+domus-bench-state.may := base policy storage hypervisor spec sim fence exec cluster guard engine proto
 
 domus-bench-storage.main := tests/bench/storage.c
 domus-bench-storage.may := base storage

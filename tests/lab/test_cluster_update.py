@@ -46,7 +46,7 @@ def test_the_apt_program(tmp_path: Path) -> None:
         (tmp_path / name).symlink_to(f"/bin/{name}")
 
     def run(words: str) -> tuple[int, list[str]]:
-        script = f"mount -n -t tmpfs run /run && PATH={tmp_path} {SOURCE}/agentd/update/domus-update-apt {words}"
+        script = f"mount -n -t tmpfs run /run && PATH={tmp_path} {SOURCE}/agentd/daemon/update/domus-update-apt {words}"
         done = subprocess.run(["unshare", "--mount", "sh", "-c", script], capture_output=True, text=True, check=False)
         return done.returncode, done.stdout.splitlines()
 

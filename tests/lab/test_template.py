@@ -8,7 +8,7 @@ from pathlib import Path
 
 from clusterkit import REFUSED, Cluster, refusal
 
-IDENTITY = Path(__file__).parents[2] / "agentd/install/identity.sh"
+IDENTITY = Path(__file__).parents[2] / "agentd/cli/install/media/identity.sh"
 
 
 def mark(cluster: Cluster, name: str, text: bytes) -> None:

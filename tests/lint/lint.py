@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """What the compiler does not prove about the sources. Each check gives complaints, one line each.
 
-    lint.py --objects BUILD/obj --room NAME:FOLDERS:ADAPTERS:PURE ...
+    lint.py --objects BUILD/obj --room NAME:FOLDERS:ADAPTERS:PURE:MAY ...
     lint.py --self-test     feeds each check a bad sample and a good one
 
 ADAPTERS are the files (or %) of a room that may know the loop, GLib, libqb and corosync. PURE
@@ -17,7 +17,7 @@ from collections import namedtuple
 
 import selftest
 
-Room = namedtuple("Room", "name folder adapters pure")
+Room = namedtuple("Room", "name folder adapters pure may", defaults=[()])
 Source = namedtuple("Source", "path text")
 
 FUNCTION_MAX = 100
@@ -168,6 +168,18 @@ def check_adapters(room, objects):
     return complaints
 
 
+def check_rooms_below(room, objects):
+    """The compiler also looks beside the source, where it would find a room that is not allowed."""
+    complaints = []
+    for path, made in objects_of(room, objects):
+        here = os.path.dirname(path) + "/"
+        for used in read_depends(made[:-2] + ".d"):
+            below, nested, _ = used.removeprefix(here).partition("/")
+            if used.startswith(here) and nested and below not in room.may:
+                complaints.append(f"{path}: includes {used}, of a room that it may not use")
+    return complaints
+
+
 def symbols(made, undefined):
     """The names that an object needs from others, or gives to them."""
     wanted = "--undefined-only" if undefined else "--defined-only"
@@ -214,7 +226,7 @@ def lint(root, rooms, objects):
     complaints = [line for source in found for check in EACH_SOURCE for line in check(source)]
     complaints += check_shell([s.path for s in found if kind(s.path, root) == "shell"])
     for room in rooms:
-        complaints += check_adapters(room, objects)
+        complaints += check_adapters(room, objects) + check_rooms_below(room, objects)
     complaints += check_pure(rooms, objects)
     lengths = sorted(n for s in found if s.path.endswith(".c") for _, _, n in functions(s.text))
     return complaints, len(found), lengths
@@ -230,7 +242,7 @@ def main():
     if arguments.self_test:
         return selftest.run(sys.modules[__name__])
     fields = [text.split(":") for text in arguments.room]
-    rooms = [Room(n, f, a.split(), p.split()) for n, f, a, p in fields]
+    rooms = [Room(n, f, a.split(), p.split(), m.split()) for n, f, a, p, m in fields]
     complaints, files, lengths = lint(".", rooms, arguments.objects)
     for line in complaints:
         print(line)

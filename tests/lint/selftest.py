@@ -84,6 +84,15 @@ def try_adapters(lint):
     yield "check_adapters", blamed(lint.check_adapters(room, "objects")) == ADAPTER_BAD
 
 
+def try_rooms_below(lint):
+    """A room in the directory of another one is no part of it."""
+    for name in ("spec", "qemu"):
+        write("upper", {f"uses_{name}.c": ""})
+        write("objects/upper", {f"uses_{name}.o": "", f"uses_{name}.d": f"x.o: upper/own.h upper/{name}/a.h\n"})
+    room = lint.Room("upper", "upper", [], [], ["spec"])
+    yield "check_rooms_below", blamed(lint.check_rooms_below(room, "objects")) == {"uses_qemu.c"}
+
+
 def try_pure(lint):
     """Objects that call what they must not, compiled for real."""
     write("pure", PURE_C)
@@ -110,7 +119,7 @@ def run(lint):
     back = os.getcwd()
     with tempfile.TemporaryDirectory() as folder:
         os.chdir(folder)
-        results = [result for part in (try_samples, try_shell, try_adapters, try_pure, try_kinds)
+        results = [result for part in (try_samples, try_shell, try_adapters, try_rooms_below, try_pure, try_kinds)
                    for result in part(lint)]
         os.chdir(back)
     failed = [name for name, good in results if not good]

@@ -21,9 +21,10 @@ sys.path.insert(0, str(SOURCE / "tests"))
 import history  # noqa: E402
 
 DIFFERENCES = SOURCE / "tests/release/differences.ini"
-MANUAL = SOURCE / "agentd/update/update.7.scd"
-# The tests run scripts from these directories, and those belong to the product.
-PRODUCT = ("agentd", "packaging", "resource-agents")
+MANUAL = SOURCE / "agentd/daemon/update/update.7.scd"
+# The tests run scripts from these directories, and those belong to the product. Their paths then, and today.
+PRODUCT = {"packaging": "packaging", "resource-agents": "resource-agents",
+           "agentd/update": "agentd/daemon/update", "agentd/install": "agentd/cli/install/media"}
 # These and lab_board.so know domus-guardd from inside. An older board would let it reach this machine's sleep switch.
 BOARD = ("labboard.py", "guardkit.py")
 # The caller's ssh may know real hosts by the names of the lab's nodes. The first release's lab did not prevent that.
@@ -50,9 +51,9 @@ def prepare(release: str, build: Path) -> Path:
     subprocess.run(["make", "-s", "BUILD=build", "build/bin/lab_node", "build/bin/fence_lab"], cwd=tree, check=True)
     for name in BOARD:
         shutil.copy(SOURCE / "tests/lab" / name, tree / "tests/lab")
-    for name in PRODUCT:
+    for name, today in PRODUCT.items():
         shutil.rmtree(tree / name, ignore_errors=True)
-        (tree / name).symlink_to(SOURCE / name)
+        (tree / name).symlink_to(SOURCE / today)
     for name in ("cache", "guest", "released"):
         (build / name).mkdir(exist_ok=True)
         (tree / "build" / name).symlink_to(build / name)

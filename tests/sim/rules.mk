@@ -2,7 +2,7 @@
 # Whole engines in one process and in virtual time.
 ROOMS += world worldkit explore
 world.dir := tests/sim/world
-world.may := base policy storage hypervisor cluster fence exec proto guard engine store
+world.may := base policy storage hypervisor spec sim cluster fence exec proto guard engine store
 world.units := world_disk world_order world_clock world_fence world_fault
 
 # For unit tests.
@@ -10,7 +10,7 @@ worldkit.dir := tests/sim/worldkit
 worldkit.may := kit world
 
 explore.dir := tests/sim/explore
-explore.may := base policy storage hypervisor cluster fence exec proto guard engine store world
+explore.may := base policy storage hypervisor spec sim cluster fence exec proto guard engine store world
 explore.units := world_check world_host deeds cases cover auditor
 test_world_check.may := worldkit
 test_deeds.may := worldkit
@@ -30,7 +30,7 @@ test_engines.may := worldkit
 # Not installed; BUILD/domus-sim is what people say.
 PROGRAMS += domus-sim
 domus-sim.main := tests/sim/main.c
-domus-sim.may := base policy storage hypervisor cluster fence exec proto guard engine store world explore
+domus-sim.may := base policy storage hypervisor spec sim cluster fence exec proto guard engine store world explore
 all: $(B)/domus-sim
 $(B)/domus-sim: $(B)/bin/domus-sim
 	@ln -sfn bin/domus-sim $@

@@ -5,7 +5,7 @@
 
 #include "kit/kit.h"
 
-#include "foreign/draft.h"
+#include "formats/draft.h"
 
 #include <stdlib.h>
 

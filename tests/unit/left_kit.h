@@ -6,7 +6,7 @@
 
 #include "kit/kit.h"
 
-#include "hypervisor/tcp_left.h"
+#include "net/tcp_left.h"
 
 #include <arpa/inet.h>
 #include <linux/capability.h>

@@ -11,12 +11,12 @@
 #include "base/loop.h"
 #include "base/mem.h"
 #include "base/vec.h"
-#include "hypervisor/qemu.h"
-#include "hypervisor/qemu_argv.h"
-#include "hypervisor/qemu_int.h"
-#include "hypervisor/qemu_proc.h"
-#include "hypervisor/qmp_conn.h"
-#include "hypervisor/qemu_record.h"
+#include "qemu/qemu.h"
+#include "qemu/machine/qemu_argv.h"
+#include "qemu/qemu_int.h"
+#include "qemu/qemu_proc.h"
+#include "qemu/qmp_conn.h"
+#include "qemu/qemu_record.h"
 
 #include <arpa/inet.h>
 #include <dirent.h>

@@ -5,7 +5,7 @@
 
 #include "base/loop.h"
 #include "base/mem.h"
-#include "hypervisor/accel.h"
+#include "qemu/accel.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "install/answers.h"
+#include "media/answers.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #include "kit/kit.h"
 
 #include "arena/arena.h"
-#include "cli/event_filter.h"
+#include "cli/cluster/event_filter.h"
 #include "policy/apply/record.h"
 #include "policy/events.h"
 

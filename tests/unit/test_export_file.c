@@ -3,7 +3,7 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "cli/export_file.h"
+#include "cli/cluster/export_file.h"
 
 #include <dirent.h>
 #include <errno.h>

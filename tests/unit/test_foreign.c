@@ -3,7 +3,7 @@
  * The same as Windows saves it, damaged, and with a setting that Domus cannot know. */
 #include "foreign_kit.h"
 
-#include "hypervisor/qemu_argv.h"
+#include "qemu/machine/qemu_argv.h"
 
 static const char *const samples[] = { "shop.cfg", "mail.xm",    "db.xml",
 				       "104.conf", "office.vmx", "router.ovf" };

@@ -3,7 +3,7 @@
  * format lacks, and all volumes. What a format has read once, it carries without any loss. */
 #include "foreign_kit.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #define ROUNDS 200
 #define VMWARE_LACKS \

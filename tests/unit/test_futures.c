@@ -10,7 +10,7 @@
 #include "outline/outline.h"
 #include "policy/plan/foretell_priv.h"
 #include "policy/lang/lang.h"
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -5,7 +5,7 @@
 
 #include "arena/arena.h"
 #include "base/mem.h"
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 
 #include <string.h>
 

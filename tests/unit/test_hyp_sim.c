@@ -6,7 +6,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
-#include "hypervisor/sim.h"
+#include "sim/sim.h"
 
 #include <stdlib.h>
 #include <string.h>

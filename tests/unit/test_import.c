@@ -3,8 +3,8 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "hypervisor/spec.h"
-#include "import/import.h"
+#include "spec/spec.h"
+#include "cib/import.h"
 #include "policy/lang/lang.h"
 
 #include <string.h>

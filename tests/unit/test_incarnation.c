@@ -5,7 +5,7 @@
 
 #include "base/mem.h"
 #include "exec/incarnation.h"
-#include "hypervisor/qemu_argv.h"
+#include "qemu/machine/qemu_argv.h"
 
 #include <errno.h>
 #include <sched.h>

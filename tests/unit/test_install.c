@@ -3,7 +3,7 @@
 #include "kit/kit.h"
 
 #include "arena/arena.h"
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <stdio.h>
 #include <string.h>

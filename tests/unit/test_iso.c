@@ -3,7 +3,7 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "install/iso.h"
+#include "media/iso.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -3,8 +3,8 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "install/given.h"
-#include "install/login.h"
+#include "media/given.h"
+#include "media/login.h"
 
 #include <stdio.h>
 #include <string.h>

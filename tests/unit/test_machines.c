@@ -4,9 +4,9 @@
 #include "kit/kit.h"
 
 #include "hypervisor/offers.h"
-#include "hypervisor/qemu_plan.h"
-#include "hypervisor/spec_live.h"
-#include "hypervisor/spec_place.h"
+#include "qemu/machine/qemu_plan.h"
+#include "spec/spec_live.h"
+#include "spec/spec_place.h"
 
 #include <string.h>
 

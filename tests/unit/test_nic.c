@@ -4,7 +4,7 @@
 #include "kit/kit.h"
 
 #include "arena/arena.h"
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <string.h>
 

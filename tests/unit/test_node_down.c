@@ -4,7 +4,7 @@
 #include "kit/kit.h"
 
 #include "engine/engine.h"
-#include "hypervisor/sim.h"
+#include "sim/sim.h"
 #include "world/cluster.h"
 #include "world/world.h"
 

@@ -2,7 +2,7 @@
  * Machines' descriptions from other products: what a definition needs, and no more; and any part of one does no harm. */
 #include "kit/kit.h"
 
-#include "cli/ovf.h"
+#include "cli/import/ovf.h"
 
 #include "base/mem.h"
 

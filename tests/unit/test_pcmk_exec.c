@@ -6,7 +6,7 @@
 #include "base/loop.h"
 #include "base/mem.h"
 #include "fence/device.h"
-#include "pcmk/exec.h"
+#include "pacemaker/exec.h"
 
 #include <dirent.h>
 #include <glib.h>

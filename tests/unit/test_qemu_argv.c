@@ -4,7 +4,7 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "hypervisor/qemu_argv.h"
+#include "qemu/machine/qemu_argv.h"
 
 #include <stdio.h>
 #include <string.h>

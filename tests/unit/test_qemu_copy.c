@@ -2,7 +2,7 @@
  * Snapshots by the real QEMU while the guest writes: of images and of raw disks, all of one moment. */
 #include "qemu_kit.h"
 
-#include "hypervisor/qemu_int.h"
+#include "qemu/qemu_int.h"
 
 #include <fcntl.h>
 #include <sys/mman.h>

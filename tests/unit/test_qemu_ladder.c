@@ -3,7 +3,7 @@
  * five seconds while the brake is on. */
 #include "kit/kit.h"
 
-#include "hypervisor/qemu_int.h"
+#include "qemu/qemu_int.h"
 
 #define MIB (UINT64_C(1) << 20)
 

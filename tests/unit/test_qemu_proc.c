@@ -6,8 +6,8 @@
 #include "base/child.h"
 #include "base/loop.h"
 #include "base/mem.h"
-#include "hypervisor/qemu_argv.h"
-#include "hypervisor/qemu_proc.h"
+#include "qemu/machine/qemu_argv.h"
+#include "qemu/qemu_proc.h"
 
 #include <errno.h>
 #include <signal.h>

@@ -3,8 +3,8 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "hypervisor/qemu_argv.h"
-#include "hypervisor/qemu_record.h"
+#include "qemu/machine/qemu_argv.h"
+#include "qemu/qemu_record.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
  * those of its last one, which take a while to go. */
 #include "qemu_kit.h"
 
-#include "hypervisor/qemu_tap.h"
+#include "net/tap.h"
 
 #include <linux/sockios.h>
 #include <net/if.h>

@@ -5,8 +5,8 @@
 
 #include "base/loop.h"
 #include "base/mem.h"
-#include "hypervisor/qmp.h"
-#include "hypervisor/qmp_conn.h"
+#include "qemu/qmp.h"
+#include "qemu/qmp_conn.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -39,7 +39,7 @@ static void expect_session(struct qmp_msg *msg, int i)
 	case 2:
 		assert_int_equal(msg->kind, QMP_EVENT);
 		assert_string_equal(msg->event, "SHUTDOWN");
-		assert_string_equal(qmp_str(msg->data, "reason"), "guest-shutdown");
+		assert_string_equal(jsonr_str(msg->data, "reason"), "guest-shutdown");
 		break;
 	case 3:
 		assert_int_equal(msg->kind, QMP_ERROR);
@@ -127,10 +127,9 @@ static void test_odd_lines(void **state)
 			assert_int_equal(msg.id, 0);
 		if (n == 2)
 			assert_true(msg.err.text[0]);
-		assert_string_equal(qmp_str(msg.data, "status"), "");
-		assert_int_equal(qmp_u64(msg.data, "x"), 0);
-		assert_string_equal(qmp_first_str(msg.data, "a", "b"), "");
-		assert_null(qmp_object(msg.data, "ram"));
+		assert_string_equal(jsonr_str(msg.data, "status"), "");
+		assert_int_equal(jsonr_u64(msg.data, "x"), 0);
+		assert_null(jsonr_object(msg.data, "ram"));
 		n++;
 		qmp_msg_clear(&msg);
 	}

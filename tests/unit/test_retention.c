@@ -2,7 +2,7 @@
  * Which backups retention may delete. */
 #include "kit/kit.h"
 
-#include "shelf/retention.h"
+#include "backup/retention.h"
 
 #include <string.h>
 

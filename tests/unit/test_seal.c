@@ -3,7 +3,7 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "shelf/seal.h"
+#include "backup/seal.h"
 
 #include <string.h>
 

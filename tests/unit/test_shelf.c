@@ -2,7 +2,7 @@
  * Manifests that are not what they should be. */
 #include "kit/kit.h"
 
-#include "shelf/shelf.h"
+#include "backup/backups.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>

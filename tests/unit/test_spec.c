@@ -3,7 +3,7 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 #include "hypervisor/steps.h"
 
 #include <stdlib.h>

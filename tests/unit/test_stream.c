@@ -3,7 +3,7 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "hypervisor/stream.h"
+#include "net/stream.h"
 
 #include <arpa/inet.h>
 #include <fcntl.h>

@@ -3,7 +3,7 @@
 #include "kit/kit.h"
 
 #include "base/mem.h"
-#include "systems/systems.h"
+#include "osinfo/systems.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #include "engine/engine_priv.h"
 #include "explore/cast.h"
 #include "explore/settle.h"
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 #include "world/witness.h"
 #include "world/world_priv.h"
 

@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_BACKUP_H
 #define DOMUS_CLI_BACKUP_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 #include "base/buf.h"
 

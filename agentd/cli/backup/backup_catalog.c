@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Finds backups, and works on them: through the agent in a repository, or in this process in a directory. */
 #include "backup.h"
-#include "follow.h"
+#include "cli/follow.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 #include "policy/repository.h"
-#include "shelf/catalog.h"
-#include "shelf/request.h"
-#include "shelf/shelf.h"
+#include "backup/catalog.h"
+#include "backup/request.h"
+#include "backup/backups.h"
 
 #include <limits.h>
 #include <stdlib.h>

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus backup files and extract. domus-backup-files reads the guest's file systems with libguestfs. */
 #include "backup.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include "base/mem.h"
 #include "base/vec.h"
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <errno.h>
 #include <limits.h>

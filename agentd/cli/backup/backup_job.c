@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus backup job. */
 #include "backup.h"
-#include "follow.h"
-#include "show.h"
-#include "text.h"
+#include "cli/follow.h"
+#include "cli/show.h"
+#include "cli/text.h"
 
 #include "policy/text.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus backup list, show, verify, delete and prune. */
 #include "backup.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <string.h>
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus backup restore. It overwrites no volume: it makes new ones, and one last request gives them
  * their names and the guest its definition. Up to then an interruption leaves the guest as it was. */
-#include "change.h"
+#include "cli/guest/change.h"
 #include "restore.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include "base/mem.h"
 #include "policy/text.h"

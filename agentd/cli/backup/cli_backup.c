@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus backup create, cancel and schedule, and the table of subcommands. */
 #include "backup.h"
-#include "follow.h"
-#include "made.h"
-#include "show.h"
+#include "cli/follow.h"
+#include "cli/rollback.h"
+#include "cli/show.h"
 
 #include <errno.h>
 #include <stdlib.h>

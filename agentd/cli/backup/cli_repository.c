@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus repository. */
 #include "backup.h"
-#include "follow.h"
+#include "cli/follow.h"
 #include "passphrase.h"
-#include "show.h"
-#include "text.h"
+#include "cli/show.h"
+#include "cli/text.h"
 
 #include "policy/text.h"
-#include "shelf/retention.h"
-#include "shelf/seal.h"
+#include "backup/retention.h"
+#include "backup/seal.h"
 
 #define LOOK_S 10 /* for all nodes to look at a new repository */
 

@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_PASSPHRASE_H
 #define DOMUS_CLI_PASSPHRASE_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 #define PASSPHRASE_MAX 1024
 

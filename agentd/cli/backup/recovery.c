@@ -2,7 +2,7 @@
  * domus cluster restore. */
 #include "recovery.h"
 
-#include "site_compose.h"
+#include "cli/site/site_compose.h"
 
 #include "base/mem.h"
 #include "base/tree.h"

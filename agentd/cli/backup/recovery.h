@@ -5,11 +5,11 @@
 #define DOMUS_CLI_RECOVERY_H
 
 #include "backup.h"
-#include "definition.h"
-#include "site.h"
-#include "volume.h"
+#include "cli/guest/definition.h"
+#include "cli/site/site.h"
+#include "cli/volume/volume.h"
 
-#include "policy/model_backup.h"
+#include "policy/model/model_backup.h"
 
 #include <limits.h>
 

@@ -4,7 +4,7 @@
 
 #include "policy/repository.h"
 #include "policy/text.h"
-#include "shelf/catalog.h"
+#include "backup/catalog.h"
 
 #include <ctype.h>
 #include <unistd.h>

@@ -2,12 +2,12 @@
  * Finds a lost cluster's configuration in a repository, and authenticates it. */
 #include "passphrase.h"
 #include "recovery.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include "base/mem.h"
-#include "shelf/configuration.h"
-#include "shelf/request.h"
-#include "shelf/seal.h"
+#include "backup/configuration.h"
+#include "backup/request.h"
+#include "backup/seal.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -5,7 +5,7 @@
 #include "base/mem.h"
 #include "base/pool_mark.h"
 #include "policy/text.h"
-#include "shelf/catalog.h"
+#include "backup/catalog.h"
 
 #include <errno.h>
 #include <unistd.h>

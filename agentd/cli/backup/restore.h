@@ -4,7 +4,7 @@
 #define DOMUS_CLI_RESTORE_H
 
 #include "backup.h"
-#include "made.h"
+#include "cli/rollback.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
  * imports no image that names other files, so a chain is joined into one file first. */
 #include "restore.h"
 
-#include "install/scratch.h"
+#include "media/scratch.h"
 
 static int join(struct restore *r, struct scratch *scratch, const char *file, const char *joined)
 {

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Plans a restore: which backup, which definition, and what becomes of each volume. */
-#include "change.h"
-#include "facts.h"
+#include "cli/guest/change.h"
+#include "cli/guest/facts.h"
 #include "restore.h"
 
 #include "policy/text.h"
-#include "shelf/catalog.h"
+#include "backup/catalog.h"
 
 #include <stdarg.h>
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus alert: who is told of trouble. */
-#include "pairs.h"
+#include "cli/pairs.h"
 #include "policy/text.h"
-#include "show.h"
-#include "text.h"
+#include "cli/show.h"
+#include "cli/text.h"
 
 #include <time.h>
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus check. */
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus cluster: birth and admission; domus why, request. */
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
 #include "cluster_timing.h"
 #include "cluster_update.h"
-#include "recovery.h"
-#include "text.h"
+#include "cli/backup/recovery.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <string.h>

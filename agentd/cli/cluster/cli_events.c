@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus events: what has happened, and what happens from now on. */
 #include "event_filter.h"
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

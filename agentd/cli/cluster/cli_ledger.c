@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus ledger: what it is like, its state into a file, and a cluster out of one. */
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
 #include "export_file.h"
 #include "ledger_verbs.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

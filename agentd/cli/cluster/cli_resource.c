@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus resource: what Pacemaker's resource agents call. Orders return when they are agreed on, and
  * answers are words that a shell can read. */
-#include "cli.h"
+#include "cli/cli.h"
 
 #include "hypervisor/by_hand.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <stdlib.h>
 
@@ -72,10 +72,10 @@ static const char *records_dir(struct buf *ret)
 static int run_probe(struct cli *cli)
 {
 	_cleanup_(buf_free) struct buf dir = { 0 };
-	struct qemu_record record;
+	struct guest_process process;
 	struct err err;
 	const char *name = strcmp(cli->args[0], "-") ? cli->args[0] : NULL; /* "-": any guest */
-	int rc = by_hand_find(records_dir(&dir), name, &record, &err);
+	int rc = by_hand_find(records_dir(&dir), name, &process, &err);
 
 	if (rc == -ESRCH)
 		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
@@ -83,8 +83,8 @@ static int run_probe(struct cli *cli)
 				 name ? "no " : "a ");
 	if (rc < 0)
 		return cli_error(cli, 1, "%s", err.text);
-	if (!print_json(cli, json_pack("{s:i}", "pid", record.pid)))
-		fprintf(cli->io->out, "%d\n", record.pid);
+	if (!print_json(cli, json_pack("{s:i}", "pid", process.pid)))
+		fprintf(cli->io->out, "%d\n", process.pid);
 	return 0;
 }
 
@@ -92,15 +92,15 @@ static int run_end(struct cli *cli)
 {
 	_cleanup_(buf_free) struct buf dir = { 0 };
 	unsigned seconds[2] = { 0 };
-	struct qemu_record record;
+	struct guest_process process;
 	struct err err;
 	int rc = read_numbers(cli, 1, 2, seconds);
 
 	if (rc)
 		return rc;
-	rc = by_hand_find(records_dir(&dir), cli->args[0], &record, &err);
+	rc = by_hand_find(records_dir(&dir), cli->args[0], &process, &err);
 	if (rc == 0)
-		rc = by_hand_end(buf_cstr(&dir), &record, seconds[0], seconds[1], &err);
+		rc = by_hand_end(buf_cstr(&dir), &process, seconds[0], seconds[1], &err);
 	if (rc < 0 && rc != -ESRCH)
 		return cli_error(cli, 1, "%s", err.text);
 	print_json(cli, json_pack("{s:b}", "was_there", rc == 0));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus setup: hands over to domus-setup, which has its own options and needs corosync's libraries. */
-#include "cli.h"
+#include "cli/cli.h"
 
 #include "base/mem.h"
 

@@ -4,8 +4,8 @@
  * step (rule G3). Every step can be repeated. */
 #include "cluster_timing.h"
 
-#include "follow.h"
-#include "show.h"
+#include "cli/follow.h"
+#include "cli/show.h"
 
 #include "policy/timing.h"
 

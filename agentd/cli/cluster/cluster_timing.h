@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_CLUSTER_TIMING_H
 #define DOMUS_CLI_CLUSTER_TIMING_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* Shows the profile, or changes it and waits until all nodes have it. */
 cli_fn cluster_timing;

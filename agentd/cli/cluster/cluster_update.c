@@ -3,7 +3,7 @@
 #include "cluster_update.h"
 
 #include "policy/text.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <stdlib.h>
 #include <time.h>

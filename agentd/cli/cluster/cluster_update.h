@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_CLUSTER_UPDATE_H
 #define DOMUS_CLI_CLUSTER_UPDATE_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 cli_fn cluster_update;
 /* The line of `domus status`, if @update runs. Accepts NULL. */

@@ -4,8 +4,8 @@
 
 #include "base/mem.h"
 #include "base/mono.h"
-#include "cli.h"
-#include "text.h"
+#include "cli/cli.h"
+#include "cli/text.h"
 
 #include <ctype.h>
 #include <stdlib.h>

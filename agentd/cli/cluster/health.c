@@ -3,7 +3,7 @@
 #include "health.h"
 
 #include "policy/text.h"
-#include "text.h"
+#include "cli/text.h"
 
 enum grade { GRADE_OK, GRADE_WARNING, GRADE_CRITICAL, GRADE_UNKNOWN };
 static const char *const grade_names[] = { "OK", "WARNING", "CRITICAL" };

@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_HEALTH_H
 #define DOMUS_CLI_HEALTH_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* 0 ok, 1 warning, 2 critical, 3 unknown. */
 cli_fn health_run;

@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_LEDGER_VERBS_H
 #define DOMUS_CLI_LEDGER_VERBS_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 int run_ledger_verify(struct cli *cli);
 

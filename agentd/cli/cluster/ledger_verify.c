@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus ledger verify: whether all nodes have the same. */
-#include "show.h"
+#include "cli/show.h"
 
 #include "ledger_verbs.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 

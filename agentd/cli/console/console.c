@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest console: the terminal becomes the guest's serial line. */
-#include "guest_verbs.h"
-#include "reach.h"
+#include "cli/guest/guest_verbs.h"
+#include "guest_access.h"
 
 #include "base/mem.h"
 

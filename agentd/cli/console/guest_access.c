@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reaching a guest's process, here or by ssh. */
-#include "reach.h"
+#include "guest_access.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <signal.h>
 #include <sys/prctl.h>

@@ -2,10 +2,10 @@
  * Reaching a guest's process: by its sockets on this node, by the caller's own ssh on another.
  *
  * Functions that return an int give 0, or the exit code after they have told what is wrong. */
-#ifndef DOMUS_CLI_REACH_H
-#define DOMUS_CLI_REACH_H
+#ifndef DOMUS_CLI_GUEST_ACCESS_H
+#define DOMUS_CLI_GUEST_ACCESS_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 #include <sys/types.h>
 

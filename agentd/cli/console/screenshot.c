@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest screenshot. The caller's process writes the file, and only once it has the picture. */
-#include "guest_verbs.h"
-#include "reach.h"
+#include "cli/guest/guest_verbs.h"
+#include "guest_access.h"
 
 #include "base/mem.h"
-#include "hypervisor/visit.h"
+#include "hypervisor/guest_query.h"
 
 #include <fcntl.h>
 #include <openssl/crypto.h>

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest send-key. Keys may spell a password, so they reach another node by ssh's input. */
-#include "guest_verbs.h"
-#include "reach.h"
+#include "cli/guest/guest_verbs.h"
+#include "guest_access.h"
 
 #include "base/mem.h"
 #include "hypervisor/keys.h"

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus fence: the devices that switch nodes off. */
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
 #include "fence_levels.h"
-#include "pairs.h"
+#include "cli/pairs.h"
 #include "policy/text.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <string.h>
 

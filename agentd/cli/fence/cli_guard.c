@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guard: fail over by watchdogs. */
-#include "cluster_timing.h"
-#include "follow.h"
+#include "cli/cluster/cluster_timing.h"
+#include "cli/follow.h"
 #include "guard_test.h"
-#include "show.h"
-#include "text.h"
+#include "cli/show.h"
+#include "cli/text.h"
 
 #include "base/mono.h"
 

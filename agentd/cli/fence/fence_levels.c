@@ -2,10 +2,10 @@
  * domus fence: levels, outlets and history. */
 #include "fence_levels.h"
 
-#include "pairs.h"
+#include "cli/pairs.h"
 #include "policy/text.h"
-#include "show.h"
-#include "text.h"
+#include "cli/show.h"
+#include "cli/text.h"
 
 #include <stdlib.h>
 

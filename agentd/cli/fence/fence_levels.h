@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_FENCE_LEVELS_H
 #define DOMUS_CLI_FENCE_LEVELS_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* The level that a word names, with LEVEL_FABRIC for "fabric"; -1: none. */
 int fence_level(const char *word);

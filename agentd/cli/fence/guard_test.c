@@ -2,9 +2,9 @@
  * domus guard test: lets a watchdog reset its host, and tells how long that took. */
 #include "guard_test.h"
 
-#include "follow.h"
-#include "node_verbs.h"
-#include "show.h"
+#include "cli/follow.h"
+#include "cli/node/node_verbs.h"
+#include "cli/show.h"
 
 #include "policy/timing.h"
 

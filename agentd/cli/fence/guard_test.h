@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_GUARD_TEST_H
 #define DOMUS_CLI_GUARD_TEST_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 #include "base/buf.h"
 

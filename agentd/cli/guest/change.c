@@ -2,7 +2,7 @@
  * A change of a guest, from the definition that it has to the answer. */
 #include "change.h"
 
-#include "hypervisor/spec_keys.h"
+#include "spec/spec_keys.h"
 
 #include <string.h>
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus node set and guest set: what is known of them beside their records. */
-#include "show.h"
+#include "cli/show.h"
 
 #include "facts.h"
 

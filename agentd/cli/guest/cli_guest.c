@@ -2,14 +2,14 @@
  * domus guest: orders about guests, followed until they are carried out. */
 #include "change.h"
 #include "facts.h"
-#include "follow.h"
+#include "cli/follow.h"
 #include "guest_verbs.h"
-#include "install.h"
-#include "several.h"
-#include "show.h"
+#include "cli/install/install.h"
+#include "cli/several.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -4,11 +4,11 @@
 
 #include "change.h"
 
-#include "template.h"
+#include "cli/template/template.h"
 
 #include "base/saved.h"
-#include "hypervisor/spec_keys.h"
-#include "hypervisor/spec_place.h"
+#include "spec/spec_keys.h"
+#include "spec/spec_place.h"
 
 #include <string.h>
 

@@ -3,9 +3,9 @@
 #ifndef DOMUS_CLI_DEFINITION_H
 #define DOMUS_CLI_DEFINITION_H
 
-#include "made.h"
+#include "cli/rollback.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 /*
  * Defines a guest by the JSON in @text, with the volumes for its UEFI variables and its TPM. Prints

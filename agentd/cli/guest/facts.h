@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_FACTS_H
 #define DOMUS_CLI_FACTS_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* @what: "node" or "guest". */
 int facts_set(struct cli *cli, const char *what);

@@ -2,7 +2,7 @@
  * domus guest disk, nic and media. */
 #include "change.h"
 #include "settings.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <ctype.h>
 #include <string.h>

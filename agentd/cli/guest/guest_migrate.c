@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest migrate: ordered, followed with its progress, summed up. */
-#include "follow.h"
+#include "cli/follow.h"
 #include "guest_verbs.h"
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <string.h>

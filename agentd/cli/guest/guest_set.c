@@ -2,7 +2,7 @@
  * domus guest set. Earlier versions took each word for a fact, so a word that is no setting still is one. */
 #include "change.h"
 #include "facts.h"
-#include "plan.h"
+#include "cli/plan/plan.h"
 #include "settings.h"
 
 #include "policy/fact.h"

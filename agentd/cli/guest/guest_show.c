@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest list and show. */
-#include "backup.h"
+#include "cli/backup/backup.h"
 #include "change.h"
 #include "facts.h"
 #include "guest_verbs.h"
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <string.h>

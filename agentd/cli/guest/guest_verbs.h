@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_GUEST_VERBS_H
 #define DOMUS_CLI_GUEST_VERBS_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 #define FOREIGN_OPTIONS (OPT(ADOPT) | OPT(IMPORT) | OPT(NAME) | OPT(POOL) | OPT(BRIDGE))
 

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A guest's machine, for people. */
 #include "change.h"
-#include "show.h"
+#include "cli/show.h"
 
-#include "hypervisor/spec_live.h"
+#include "spec/spec_live.h"
 
 #include <string.h>
 

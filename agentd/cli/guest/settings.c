@@ -2,7 +2,7 @@
  * KEY=VALUE words of the command line, as changes to a definition's JSON. */
 #include "settings.h"
 
-#include "text.h"
+#include "cli/text.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #ifndef DOMUS_CLI_SETTINGS_H
 #define DOMUS_CLI_SETTINGS_H
 
-#include "hypervisor/spec_keys.h"
+#include "spec/spec_keys.h"
 
 /* For the top of a definition: memory=2G, vcpus=4, boot=cdrom,disk, tpm=on. */
 int settings_apply(json_t *spec, const char *word, struct err *ret_err);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus top: what the guests of all nodes use, the busiest first. */
 #include "guest_verbs.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <fnmatch.h>
 #include <inttypes.h>

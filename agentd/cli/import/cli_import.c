@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus import: hands over to domus-import, which stands beside this program. */
-#include "cli.h"
+#include "cli/cli.h"
 
 #include <limits.h>
 #include <string.h>

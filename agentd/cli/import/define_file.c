@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest define and create: from a file of any format to a guest. */
-#include "bring.h"
-#include "definition.h"
-#include "guest_verbs.h"
-#include "text.h"
+#include "disk_import.h"
+#include "cli/guest/definition.h"
+#include "cli/guest/guest_verbs.h"
+#include "cli/text.h"
 
 #include "base/saved.h"
-#include "foreign/foreign.h"
+#include "formats/foreign.h"
 
 #define JSON_MAX     (64 * 1024) /* bounds what we send; the agent takes less */
 #define LINE_COLUMNS 100

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Makes volumes of a foreign file's disks. The originals are never changed or removed. */
-#include "bring.h"
+#include "disk_import.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

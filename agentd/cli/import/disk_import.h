@@ -2,11 +2,11 @@
  * How the disks that a foreign file names become volumes: first a plan for all, then the work.
  *
  * Functions that return an int give 0, or the exit code after they have told why. */
-#ifndef DOMUS_CLI_BRING_H
-#define DOMUS_CLI_BRING_H
+#ifndef DOMUS_CLI_DISK_IMPORT_H
+#define DOMUS_CLI_DISK_IMPORT_H
 
-#include "made.h"
-#include "ova.h"
+#include "cli/rollback.h"
+#include "formats/ova.h"
 
 #include <limits.h>
 
@@ -41,19 +41,19 @@ struct bring {
 };
 
 /*
- * bring_plan.c: changes nothing but @b, whose definition gets the volumes, and its notes the plan.
+ * disk_import_plan.c: changes nothing but @b, whose definition gets the volumes, and its notes the plan.
  * With --dry-run a disk without a way is only noted.
  */
 int bring_plan(struct bring *b);
 /* The record of the pool @name, or NULL. */
 const json_t *bring_pool(const json_t *pools, const char *name);
 
-/* bring_file.c: fills in path and member, or says why not. */
+/* disk_import_file.c: fills in path and member, or says why not. */
 bool bring_locate(const char *described_in, struct brought *one, struct err *ret_err);
 /* "raw" or "qcow2" if the file can be a volume as it is; else NULL. */
 const char *bring_format(const struct brought *one);
 
-/* bring.c. bring_end follows bring_volumes in any case: it undoes all if @exit_code is a failure, and returns it. */
+/* disk_import.c. bring_end follows bring_volumes in any case: it undoes all if @exit_code is a failure, and returns it. */
 int bring_volumes(struct bring *b);
 int bring_end(struct bring *b, int exit_code);
 /* Whether it is a qcow2 that names another file as its base. */

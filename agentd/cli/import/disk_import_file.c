@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Finds the files that a foreign description names. */
-#include "bring.h"
+#include "disk_import.h"
 
 #include <fcntl.h>
 #include <stdlib.h>

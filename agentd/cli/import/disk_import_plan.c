@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Chooses for each disk of a foreign file how it becomes a volume. */
-#include "bring.h"
+#include "disk_import.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <stdlib.h>
 #include <sys/stat.h>

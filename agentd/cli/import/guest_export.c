@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest export: a guest's definition as JSON, or in another program's format. */
-#include "bring.h"
-#include "definition.h"
-#include "guest_verbs.h"
+#include "disk_import.h"
+#include "cli/guest/definition.h"
+#include "cli/guest/guest_verbs.h"
 
-#include "foreign/foreign.h"
+#include "formats/foreign.h"
 
 /* Where another program on this node finds the volume. False: it needs a copy by that name. */
 static bool path_of(const json_t *pool, const json_t *volume, const char *copy_ending,

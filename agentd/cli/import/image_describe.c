@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus image describe: from the description in an archive to a guest's specification. Asks no agent. */
-#include "ova.h"
+#include "formats/ova.h"
 #include "ovf.h"
-#include "volume.h"
+#include "cli/volume/volume.h"
 
 #include "base/mem.h"
 

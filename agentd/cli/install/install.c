@@ -3,8 +3,8 @@
 #include "install.h"
 
 #include "base/mem.h"
-#include "hypervisor/spec.h"
-#include "text.h"
+#include "spec/spec.h"
+#include "cli/text.h"
 
 #include <net/if.h>
 #include <stdarg.h>

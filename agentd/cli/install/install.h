@@ -4,10 +4,10 @@
 #ifndef DOMUS_CLI_INSTALL_H
 #define DOMUS_CLI_INSTALL_H
 
-#include "made.h"
+#include "cli/rollback.h"
 
-#include "install/disc.h"
-#include "install/iso.h"
+#include "media/disc.h"
+#include "media/iso.h"
 
 #define INSTALL_OPTIONS \
 	(OPT(MEDIA) | OPT(IMAGE) | OPT(NETBOOT) | OPT(OS) | OPT(ANSWERS) | OPT(USER) | \

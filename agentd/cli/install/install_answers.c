@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/url.h"
-#include "install/given.h"
+#include "media/given.h"
 
 #include <string.h>
 

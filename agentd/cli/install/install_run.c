@@ -5,8 +5,8 @@
 
 #include "base/mem.h"
 #include "base/mono.h"
-#include "show.h"
-#include "text.h"
+#include "cli/show.h"
+#include "cli/text.h"
 
 #include <limits.h>
 #include <string.h>

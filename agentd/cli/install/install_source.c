@@ -4,7 +4,7 @@
 
 #include "base/mem.h"
 #include "base/url.h"
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <ctype.h>
 #include <limits.h>

@@ -3,9 +3,9 @@
 #include "install.h"
 
 #include "base/mem.h"
-#include "definition.h"
-#include "settings.h"
-#include "text.h"
+#include "cli/guest/definition.h"
+#include "cli/guest/settings.h"
+#include "cli/text.h"
 
 #include <glob.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #include "install.h"
 
 #include "base/mem.h"
-#include "definition.h"
+#include "cli/guest/definition.h"
 
 #include <string.h>
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus node: the hosts. */
-#include "facts.h"
-#include "follow.h"
+#include "cli/guest/facts.h"
+#include "cli/follow.h"
 #include "node_verbs.h"
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <string.h>

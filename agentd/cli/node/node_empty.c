@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus node drain and shutdown: both are done when no guest is left there. */
-#include "follow.h"
+#include "cli/follow.h"
 #include "node_verbs.h"
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <string.h>
 #include <time.h>

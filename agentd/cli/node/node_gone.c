@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Waiting for a node to be out of the cluster. */
-#include "follow.h"
-#include "show.h"
+#include "cli/follow.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
 

@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_NODE_VERBS_H
 #define DOMUS_CLI_NODE_VERBS_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 cli_fn node_drain, node_shutdown;
 

@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus capacity: which nodes may fail together, and whose guests would stay down when others do. */
 #include "plan.h"
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
 #include "policy/capacity.h"
-#include "policy/room.h"
-#include "text.h"
+#include "policy/node_capacity.h"
+#include "cli/text.h"
 #include "policy/guard.h"
 
 #include <stdlib.h>

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus plan: what would happen, told by the policy itself on an outline of the cluster; domus export: that outline. */
 #include "plan.h"
-#include "site_compose.h"
-#include "show.h"
+#include "cli/site/site_compose.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
 #include "outline/outline.h"
 #include "policy/foretell.h"
-#include "text.h"
+#include "cli/text.h"
 #include "policy/guard.h"
 
 #include <inttypes.h>

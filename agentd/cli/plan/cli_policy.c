@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus policy: the rules as text, from files and of the cluster. */
 #include "plan.h"
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
 #include "base/zoneinfo.h"
 #include "policy/text.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus why: what was done with a guest or a node, and why; and how all nodes would stand if the guest was placed now. */
 #include "plan.h"
-#include "show.h"
+#include "cli/show.h"
 
 #include "base/mem.h"
 #include "policy/planner.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <string.h>

@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_PLAN_H
 #define DOMUS_CLI_PLAN_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 #include "policy/policy.h"
 

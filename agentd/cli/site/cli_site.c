@@ -2,8 +2,8 @@
  * domus apply and domus diff. */
 #include "site.h"
 
-#include "change.h"
-#include "text.h"
+#include "cli/guest/change.h"
+#include "cli/text.h"
 
 #include "policy/text.h"
 

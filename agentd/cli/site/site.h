@@ -4,7 +4,7 @@
 #ifndef DOMUS_CLI_SITE_H
 #define DOMUS_CLI_SITE_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 #include "base/buf.h"
 #include "base/vec.h"

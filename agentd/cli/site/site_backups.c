@@ -2,12 +2,12 @@
  * A site's repositories, backup jobs and schedules. */
 #include "site_plan.h"
 
-#include "backup.h"
-#include "passphrase.h"
+#include "cli/backup/backup.h"
+#include "cli/backup/passphrase.h"
 
 #include "policy/repository.h"
 #include "policy/text.h"
-#include "shelf/seal.h"
+#include "backup/seal.h"
 
 #include <errno.h>
 #include <unistd.h>

@@ -2,9 +2,9 @@
  * Turns a cluster's configuration into the files of a site directory. */
 #include "site_compose.h"
 
-#include "backup.h"
-#include "facts.h"
-#include "volume.h"
+#include "cli/backup/backup.h"
+#include "cli/guest/facts.h"
+#include "cli/volume/volume.h"
 
 #include "base/mem.h"
 #include "policy/text.h"

@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_SITE_COMPOSE_H
 #define DOMUS_CLI_SITE_COMPOSE_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /*
  * A new object: relative path -> text. Pure. It also follows these keys, which no agent writes:

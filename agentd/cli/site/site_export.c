@@ -2,7 +2,7 @@
  * Writes a site directory: domus export site. */
 #include "site_compose.h"
 
-#include "backup.h"
+#include "cli/backup/backup.h"
 
 #include "base/mem.h"
 #include "policy/timing.h"

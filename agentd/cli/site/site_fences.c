@@ -2,8 +2,8 @@
  * A site's further fence devices, and the tuning of fencing. */
 #include "site_plan.h"
 
-#include "fence_levels.h"
-#include "pairs.h"
+#include "cli/fence/fence_levels.h"
+#include "cli/pairs.h"
 
 #include "policy/text.h"
 

@@ -2,12 +2,12 @@
  * The definitions of a site's guests. */
 #include "site_guest.h"
 
-#include "change.h"
-#include "settings.h"
-#include "template.h"
+#include "cli/guest/change.h"
+#include "cli/guest/settings.h"
+#include "cli/template/template.h"
 
-#include "hypervisor/spec_live.h"
-#include "hypervisor/spec_place.h"
+#include "spec/spec_live.h"
+#include "spec/spec_place.h"
 #include "policy/lookup.h"
 #include "policy/text.h"
 

@@ -2,9 +2,9 @@
  * From a site's statements to its changes: the order of the passes, and the rules. */
 #include "site_plan.h"
 
-#include "plan.h"
+#include "cli/plan/plan.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

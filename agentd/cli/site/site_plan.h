@@ -4,7 +4,7 @@
 #define DOMUS_CLI_SITE_PLAN_H
 
 #include "site.h"
-#include "volume.h"
+#include "cli/volume/volume.h"
 
 #include "policy/model.h"
 

@@ -4,7 +4,7 @@
 
 #include "base/meant.h"
 #include "base/saved.h"
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 #include "policy/text.h"
 
 #include <dirent.h>

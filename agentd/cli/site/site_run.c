@@ -2,8 +2,8 @@
  * Carries a site's changes out, each by the verb that a person would use. */
 #include "site.h"
 
-#include "made.h"
-#include "show.h"
+#include "cli/rollback.h"
+#include "cli/show.h"
 
 #include "policy/text.h"
 

@@ -2,13 +2,13 @@
  * Obstacles that keep apply from costing data: older or empty disks, and saved memory. */
 #include "site_plan.h"
 
-#include "backup.h"
-#include "definition.h"
-#include "recovery.h"
+#include "cli/backup/backup.h"
+#include "cli/guest/definition.h"
+#include "cli/backup/recovery.h"
 
 #include "policy/repository.h"
 #include "policy/text.h"
-#include "shelf/catalog.h"
+#include "backup/catalog.h"
 
 #include <unistd.h>
 

@@ -2,9 +2,9 @@
  * A site's facts, fence devices, recipients of alerts, timing profile and guard. */
 #include "site_plan.h"
 
-#include "pairs.h"
+#include "cli/pairs.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 #include "policy/fact.h"
 #include "policy/timing.h"
 

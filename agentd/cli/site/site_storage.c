@@ -4,7 +4,7 @@
 #include "site_plan.h"
 
 #include "base/url.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <errno.h>
 #include <fnmatch.h>

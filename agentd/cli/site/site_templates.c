@@ -2,11 +2,11 @@
  * A site's templates. A version never changes, so a statement only adds one that is missing. */
 #include "site_plan.h"
 
-#include "change.h"
-#include "template.h"
+#include "cli/guest/change.h"
+#include "cli/template/template.h"
 
-#include "hypervisor/spec_live.h"
-#include "hypervisor/spec_place.h"
+#include "spec/spec_live.h"
+#include "spec/spec_place.h"
 #include "policy/text.h"
 
 struct wanted {

@@ -2,10 +2,10 @@
  * domus template: the verbs that give orders. */
 #include "template.h"
 
-#include "change.h"
-#include "show.h"
+#include "cli/guest/change.h"
+#include "cli/show.h"
 
-#include "install/identity.h"
+#include "media/identity.h"
 #include "policy/backup.h"
 #include "policy/text.h"
 

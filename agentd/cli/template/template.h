@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_TEMPLATE_H
 #define DOMUS_CLI_TEMPLATE_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 #define TEMPLATE_NAME_MAX 40 /* leaves room for ".v123" and the endings of its volumes' names */
 

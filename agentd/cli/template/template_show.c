@@ -2,12 +2,12 @@
  * domus template list, show and diff. */
 #include "template.h"
 
-#include "change.h"
-#include "pairs.h"
-#include "show.h"
-#include "text.h"
+#include "cli/guest/change.h"
+#include "cli/pairs.h"
+#include "cli/show.h"
+#include "cli/text.h"
 
-#include "hypervisor/spec_live.h"
+#include "spec/spec_live.h"
 #include "policy/text.h"
 
 static void add_template(struct text_table *t, const json_t *whole)

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Changing volumes that are there; domus snapshot; domus image. */
-#include "made.h"
+#include "cli/rollback.h"
 #include "guest_snapshot.h"
-#include "guest_verbs.h"
-#include "show.h"
+#include "cli/guest/guest_verbs.h"
+#include "cli/show.h"
 #include "volume.h"
 
 #include "base/mem.h"
 #include "base/url.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <errno.h>
 #include <stdlib.h>

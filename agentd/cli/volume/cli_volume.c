@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus volume and domus pool: the guests' disks and where they are kept. */
-#include "show.h"
+#include "cli/show.h"
 #include "volume.h"
 
 #include "base/mem.h"
-#include "text.h"
+#include "cli/text.h"
 
 #include <inttypes.h>
 #include <string.h>

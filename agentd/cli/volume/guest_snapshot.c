@@ -2,7 +2,7 @@
  * domus snapshot create, delete and revert of a whole guest. */
 #include "guest_snapshot.h"
 
-#include "change.h"
+#include "cli/guest/change.h"
 
 #define TIMEOUT_S (7 * 86400)
 

@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_GUEST_SNAPSHOT_H
 #define DOMUS_CLI_GUEST_SNAPSHOT_H
 
-#include "cli.h"
+#include "cli/cli.h"
 
 /* Requests @method for the arguments GUEST NAME, waits unless --no-wait, and reports. Returns the exit code. */
 int guest_snapshot(struct cli *cli, enum method method);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus pool accept: this node's empty directory is the pool, and no bare mount point. */
-#include "follow.h"
+#include "cli/follow.h"
 #include "volume.h"
 
 #include "base/mem.h"

@@ -3,7 +3,7 @@
 #ifndef DOMUS_CLI_VOLUME_H
 #define DOMUS_CLI_VOLUME_H
 
-#include "follow.h"
+#include "cli/follow.h"
 
 struct volume_name {
 	char pool[64], name[64];

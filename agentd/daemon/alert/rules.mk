@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # The rooms after engine: what engine.h shows of itself.
 ROOMS += alert
-alert.dir := agentd/alert
-alert.may := base policy engine hypervisor guard cluster storage fence
+alert.dir := agentd/daemon/alert
+alert.may := base policy engine hypervisor spec guard cluster storage fence
 alert.units := messenger
 test_messenger.may := arena
-MANUALS += agentd/alert/alerts.7.scd
+MANUALS += agentd/daemon/alert/alerts.7.scd

@@ -67,8 +67,8 @@ static void looked(void *ctx, const struct err *err, const char *result)
 	enum presence now;
 
 	STRCPY(c.name, w->name);
-	STRCPY(c.detail, found ? qmp_str(found, "presence") : presence_text(PRESENCE_MISSING));
-	STRCPY(c.text, found ? qmp_str(found, "text") : err->text);
+	STRCPY(c.detail, found ? jsonr_str(found, "presence") : presence_text(PRESENCE_MISSING));
+	STRCPY(c.text, found ? jsonr_str(found, "text") : err->text);
 	now = presence_parse(c.detail);
 	w->looks = false;
 	w->look_at = service_in(w->s, now == PRESENCE_PRESENT ? PRESENT_US : MISSING_US);
@@ -130,10 +130,10 @@ static void task_ended(void *ctx, const struct err *err, const char *text)
 	*c = (struct command){ .kind = CMD_REPORT_REPOSITORY, .operation = run->index };
 	c->damaged = json_is_true(json_object_get(result, "damaged"));
 	c->ok = result && !c->damaged;
-	STRCPY(c->text, result ? qmp_str(result, "text") : err->text);
-	STRCPY(c->name, qmp_str(result, "owner"));
-	STRCPY(c->at, qmp_str(result, "newest_deleted"));
-	STRCPY(c->detail, qmp_str(result, "newest_left"));
+	STRCPY(c->text, result ? jsonr_str(result, "text") : err->text);
+	STRCPY(c->name, jsonr_str(result, "owner"));
+	STRCPY(c->at, jsonr_str(result, "newest_deleted"));
+	STRCPY(c->detail, jsonr_str(result, "newest_left"));
 	service_propose(run->s, c);
 	run->report_at = service_in(run->s, PROPOSE_US);
 }

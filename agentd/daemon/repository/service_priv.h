@@ -6,7 +6,7 @@
 #include "service.h"
 
 #include "base/jsonw.h"
-#include "hypervisor/qmp.h"
+#include "base/jsonr.h"
 #include "policy/repository.h"
 #include "policy/text.h"
 

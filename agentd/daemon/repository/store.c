@@ -61,8 +61,8 @@ static const char *first_problem(const struct watch *w)
 	size_t i;
 
 	json_array_foreach(w->missing, i, volume)
-		if (*qmp_str(w->given_up, qmp_str(volume, "image")))
-			return qmp_str(w->given_up, qmp_str(volume, "image"));
+		if (*jsonr_str(w->given_up, jsonr_str(volume, "image")))
+			return jsonr_str(w->given_up, jsonr_str(volume, "image"));
 	return "";
 }
 
@@ -117,9 +117,9 @@ static void give_up(struct watch *w, const json_t *volume, const char *why)
 		w->given_up = json_object();
 		w->forgive_at = service_in(w->s, FORGIVE_US);
 	}
-	json_object_set_new(w->given_up, qmp_str(volume, "image"),
-			    json_string(SAY("the template's disk ", qmp_str(volume, "pool"), "/",
-					    qmp_str(volume, "name"), " is lacking: ", why)));
+	json_object_set_new(w->given_up, jsonr_str(volume, "image"),
+			    json_string(SAY("the template's disk ", jsonr_str(volume, "pool"), "/",
+					    jsonr_str(volume, "name"), " is lacking: ", why)));
 	report(w, false, first_problem(w));
 }
 
@@ -131,7 +131,7 @@ static void begin_export(struct watch *w, const struct repository *r, const json
 	struct command c = { .kind = CMD_IMAGE_EXPORT, .format = "qcow2" };
 	char id[ID_TEXT_SIZE];
 	int len = snprintf(c.text, sizeof(c.text), "%s/" REPOSITORY_CLUSTERS "/%s/%s", r->path,
-			   id_text(&w->s->status.ledger.cluster, id), qmp_str(volume, "image"));
+			   id_text(&w->s->status.ledger.cluster, id), jsonr_str(volume, "image"));
 
 	if (!n || copies_pool(m, v) || len >= (int)sizeof(c.text)) {
 		give_up(w, volume,
@@ -165,11 +165,11 @@ static void export_next(struct watch *w, const struct repository *r)
 	size_t i;
 
 	json_array_foreach(w->missing, i, volume) {
-		const char *pool = qmp_str(volume, "pool"), *name = qmp_str(volume, "name");
+		const char *pool = jsonr_str(volume, "pool"), *name = jsonr_str(volume, "name");
 		const struct volume *v = model_volume(m, pool, name);
 
 		if (!v || volume_is_busy(v) || model_volume_access(m, pool, name) ||
-		    json_object_get(w->given_up, qmp_str(volume, "image")))
+		    json_object_get(w->given_up, jsonr_str(volume, "image")))
 			continue;
 		begin_export(w, r, volume, v);
 		return;

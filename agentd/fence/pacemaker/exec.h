@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Runs fence agents by Pacemaker's libcrmservice, on GLib's default main context. */
-#ifndef DOMUS_PCMK_EXEC_H
-#define DOMUS_PCMK_EXEC_H
+#ifndef DOMUS_PACEMAKER_EXEC_H
+#define DOMUS_PACEMAKER_EXEC_H
 
 #include "fence/device.h"
 

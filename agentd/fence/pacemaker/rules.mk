@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-ROOMS += pcmk
-pcmk.dir := agentd/pcmk
-pcmk.may := base fence
-pcmk.pkg := pacemaker-service glib-2.0
-pcmk.adapters := %
-pcmk.units := pcmk_exec
+ROOMS += pacemaker
+pacemaker.dir := agentd/fence/pacemaker
+pacemaker.may := base fence
+pacemaker.pkg := pacemaker-service glib-2.0
+pacemaker.adapters := %
+pacemaker.units := pcmk_exec

@@ -2,7 +2,7 @@
  * Pacemaker's rules about nodes become conditions: whole, or not at all. */
 #include "import_priv.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 static const char *refuse(struct import *im, const xmlNode *e, const char *why)
 {

@@ -2,7 +2,7 @@
  * Fence devices become `domus fence set` lines without their secrets. */
 #include "import_priv.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 #include "policy/model.h"
 
 /* Agents have many names for secrets, so only these parameters show their values. */

@@ -2,7 +2,7 @@
  * A VirtualDomain or Xen primitive becomes a definition, and rules about that guest. */
 #include "import_priv.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #define GUESSED_MIB 1024
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Translates Pacemaker's configuration (the CIB) into definitions, rules and commands. */
-#ifndef DOMUS_IMPORT_IMPORT_H
-#define DOMUS_IMPORT_IMPORT_H
+#ifndef DOMUS_CIB_IMPORT_H
+#define DOMUS_CIB_IMPORT_H
 
 #include "base/buf.h"
 #include "base/err.h"

@@ -3,8 +3,8 @@
  *
  * A part *takes* each element that it translates or explains. In the end rest.c lists all elements
  * that were not taken, so nothing is dropped silently. */
-#ifndef DOMUS_IMPORT_PRIV_H
-#define DOMUS_IMPORT_PRIV_H
+#ifndef DOMUS_CIB_IMPORT_PRIV_H
+#define DOMUS_CIB_IMPORT_PRIV_H
 
 #include "base/map.h"
 #include "base/vec.h"

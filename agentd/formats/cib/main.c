@@ -3,7 +3,7 @@
  *
  * It is a program of its own, since loading libxml2 would double the time of each start of domus. */
 #include "base/mem.h"
-#include "import/import.h"
+#include "cib/import.h"
 
 #include <string.h>
 

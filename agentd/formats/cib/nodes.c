@@ -2,7 +2,7 @@
  * Attributes and utilization of nodes become facts; standby becomes a drain. */
 #include "import_priv.h"
 
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 struct import_node *nodes_find(struct import *im, const char *name)
 {

@@ -1,11 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-ROOMS += import
-import.dir := agentd/import
-import.may := base policy hypervisor
-import.pkg := jansson libxml-2.0
-import.units := import
+ROOMS += cib
+cib.dir := agentd/formats/cib
+cib.may := base policy spec
+cib.pkg := jansson libxml-2.0
+cib.units := import
 
 PROGRAMS += domus-import
-domus-import.main := agentd/import/main.c
-domus-import.may := base import
+domus-import.main := agentd/formats/cib/main.c
+domus-import.may := base cib
 domus-import.install := bin

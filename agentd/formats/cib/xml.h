@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Reads XML from elsewhere: bounded, without network and without entities. */
-#ifndef DOMUS_IMPORT_XML_H
-#define DOMUS_IMPORT_XML_H
+#ifndef DOMUS_CIB_XML_H
+#define DOMUS_CIB_XML_H
 
 #include "base/buf.h"
 #include "base/err.h"

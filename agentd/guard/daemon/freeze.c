@@ -7,7 +7,6 @@
 #include "freeze.h"
 
 #include "cgroup.h"
-#include "hypervisor/qemu_argv.h"
 #include "hypervisor/slice.h"
 #include "orphans.h"
 

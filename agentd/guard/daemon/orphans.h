@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * TCP connections whose process has ended while the kernel still sends their data. This is the job of
- * hypervisor/tcp_left.h, but by cgroup, since a tool's servers are not known, and without the heap. */
+ * hypervisor/net/tcp_left.h, but by cgroup, since a tool's servers are not known, and without the heap. */
 #ifndef DOMUS_GUARDD_ORPHANS_H
 #define DOMUS_GUARDD_ORPHANS_H
 

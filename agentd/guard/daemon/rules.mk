@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # Of base and hypervisor it takes only names: the program needs no library but libc.
 ROOMS += guardd
-guardd.dir := agentd/guardd
+guardd.dir := agentd/guard/daemon
 guardd.may := base hypervisor guard
 guardd.units := guardd guard_link
-MANUALS += agentd/guardd/domus-guardd.8.scd
+MANUALS += agentd/guard/daemon/domus-guardd.8.scd
 
 PROGRAMS += domus-guardd
-domus-guardd.main := agentd/guardd/main.c
+domus-guardd.main := agentd/guard/daemon/main.c
 domus-guardd.may := base hypervisor guard guardd
 domus-guardd.install := sbin

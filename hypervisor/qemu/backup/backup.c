@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * One backup from its beginning to its end. */
-#include "keep.h"
+#include "worker.h"
 
 #include "base/net_disk.h"
-#include "hypervisor/qemu_parts.h"
-#include "shelf/shelf.h"
+#include "qemu/machine/qemu_parts.h"
+#include "backup/backups.h"
 
 #include <time.h>
 
@@ -22,7 +22,7 @@ static void begin_manifest(struct keep *k)
 				(json_int_t)now.tv_sec * 1000000 + now.tv_nsec / 1000);
 	json_object_update(k->manifest, json_object_get(k->order, "manifest"));
 	json_object_set_new(k->manifest, "definition",
-			    json_loads(qmp_str(k->order, "definition"), 0, NULL));
+			    json_loads(jsonr_str(k->order, "definition"), 0, NULL));
 }
 
 static bool convert(struct keep *k, const json_t *disk)
@@ -30,16 +30,16 @@ static bool convert(struct keep *k, const json_t *disk)
 	_cleanup_(buf_free) struct buf source = { 0 }, secret = { 0 };
 	struct net_disk net;
 
-	buf_printf(&source, "driver=%s,", qmp_str(disk, "format"));
-	if (net_disk_in(qmp_str(disk, "path"), &net)) {
+	buf_printf(&source, "driver=%s,", jsonr_str(disk, "format"));
+	if (net_disk_in(jsonr_str(disk, "path"), &net)) {
 		net_disk_options(&net, "secret", &source);
 		net_disk_object(&net, "secret", &secret);
 	} else {
 		buf_str(&source, "file.filename=");
-		qemu_put_value(&source, qmp_str(disk, "path"));
+		qemu_put_value(&source, jsonr_str(disk, "path"));
 	}
 	return RUN(k, "qemu-img", "convert", "-O", "qcow2", "-r",
-		   FMT("%uM", (unsigned)qmp_u64(k->order, "mib_per_s")), "--image-opts",
+		   FMT("%uM", (unsigned)jsonr_u64(k->order, "mib_per_s")), "--image-opts",
 		   buf_cstr(&source), place_file(k, disk).text, secret.len ? "--object" : NULL,
 		   buf_cstr(&secret));
 }
@@ -74,17 +74,17 @@ static void print_result(struct keep *k)
 {
 	k->cleans = false;
 	k->err = (struct err){ 0 };
-	printf("%s\n", qmp_str(k->manifest, "id"));
+	printf("%s\n", jsonr_str(k->manifest, "id"));
 	fflush(stdout);
 	if (HAS(k->manifest, "scheduled") && !keep_apart(k, place_prune))
 		printf("retention failed: %s", k->err.text);
 	else
-		fputs(qmp_str(k->manifest, "pruned"), stdout);
+		fputs(jsonr_str(k->manifest, "pruned"), stdout);
 }
 
 bool keep_backup(struct keep *k)
 {
-	bool runs = *qmp_str(k->order, "stem"), made;
+	bool runs = *jsonr_str(k->order, "stem"), made;
 
 	begin_manifest(k);
 	if (!json_array_size(json_object_get(k->manifest, "disks")))

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The guest's agent freezes and thaws its file systems. The guest may answer anything, or nothing.
  * A file in the run folder says that a thaw is owed. */
-#include "keep.h"
+#include "worker.h"
 
-#include "hypervisor/qemu_argv.h"
+#include "qemu/machine/qemu_argv.h"
 
 #include <sys/stat.h>
 
@@ -30,7 +30,7 @@ static json_int_t read_number(struct keep *k, int fd, int64_t until)
 /* The byte 0xff ends a half question. @then is sent at once, so that a late agent still gets it. */
 static int greet(struct keep *k, int64_t ms, const char *then)
 {
-	int fd = keep_connect(FMT("%s" QEMU_PORT_SOCKET, qmp_str(k->order, "stem")));
+	int fd = keep_connect(FMT("%s" QEMU_PORT_SOCKET, jsonr_str(k->order, "stem")));
 	long long until = keep_now_ms() + ms;
 
 	if (fd < 0)
@@ -46,7 +46,7 @@ static int greet(struct keep *k, int64_t ms, const char *then)
 
 static struct words mark(const struct keep *k)
 {
-	return keep_words("%s" QEMU_HOME "/frozen", qmp_str(k->order, "stem"));
+	return keep_words("%s" QEMU_HOME "/frozen", jsonr_str(k->order, "stem"));
 }
 
 bool guest_freeze(struct keep *k)

@@ -8,11 +8,11 @@
  *
  * Invariant: the bitmap "backup-ID" holds all that has changed since the moment of backup ID. It is made before that moment and is
  * never cleared, so no failure can make it wrong. */
-#include "keep.h"
+#include "worker.h"
 
-#include "hypervisor/qemu_argv.h"
-#include "hypervisor/qemu_parts.h"
-#include "shelf/shelf.h"
+#include "qemu/machine/qemu_argv.h"
+#include "qemu/machine/qemu_parts.h"
+#include "backup/backups.h"
 
 #define OURS          "keep-"
 #define BITMAP        "backup-"
@@ -22,8 +22,8 @@
 #define LOOK_MS       200         /* an event ends the wait earlier */
 #define CLUSTER       65536
 
-#define NODE(kind, disk) FMT("%s%u", kind, (unsigned)qmp_u64(disk, "slot"))
-#define NEW_BITMAP(k)    FMT(BITMAP "%s", qmp_str((k)->manifest, "id"))
+#define NODE(kind, disk) FMT("%s%u", kind, (unsigned)jsonr_u64(disk, "slot"))
+#define NEW_BITMAP(k)    FMT(BITMAP "%s", jsonr_str((k)->manifest, "id"))
 
 static const char *behind(const char *text, const char *prefix)
 {
@@ -37,18 +37,18 @@ static json_t *ask_nodes(struct keep *k)
 
 static struct words disk_node(const json_t *disk)
 {
-	struct spec_disk drive = { .at.slot = (uint32_t)qmp_u64(disk, "slot") };
+	struct spec_disk drive = { .at.slot = (uint32_t)jsonr_u64(disk, "slot") };
 	char name[32];
 
-	STRCPY(drive.pool, qmp_str(disk, "pool"));
-	STRCPY(drive.volume, qmp_str(disk, "volume"));
+	STRCPY(drive.pool, jsonr_str(disk, "pool"));
+	STRCPY(drive.volume, jsonr_str(disk, "volume"));
 	return keep_words("%s", qemu_node_name(&drive, name));
 }
 
 /* swtpm writes the TPM's state past QEMU: neither a bitmap nor a filter sees that. */
 static bool is_tpm(const json_t *disk)
 {
-	return qmp_u64(disk, "slot") == SPEC_SLOT_TPM;
+	return jsonr_u64(disk, "slot") == SPEC_SLOT_TPM;
 }
 
 static bool is_written(const json_t *disk)
@@ -66,10 +66,11 @@ bool live_look(struct keep *k)
 
 		json_object_set_new(disk, "since", since);
 		if (json_object_set(disk, "size",
-				    json_object_get(qmp_object(node, "image"), "virtual-size")) < 0)
-			return keep_fail(k, "QEMU does not have %s", qmp_str(disk, "name"));
+				    json_object_get(jsonr_object(node, "image"), "virtual-size")) <
+		    0)
+			return keep_fail(k, "QEMU does not have %s", jsonr_str(disk, "name"));
 		each_of(bitmap, json_object_get(node, "dirty-bitmaps"))
-			json_object_set(since, behind(qmp_str(bitmap, "name"), BITMAP),
+			json_object_set(since, behind(jsonr_str(bitmap, "name"), BITMAP),
 					json_object_get(bitmap, "recording"));
 	}
 	return true;
@@ -99,7 +100,7 @@ static bool add_bitmap(struct keep *k, const char *node, const char *name)
 
 static bool prepare(struct keep *k, const json_t *disk, json_t *tops)
 {
-	uint64_t slot = qmp_u64(disk, "slot");
+	uint64_t slot = jsonr_u64(disk, "slot");
 
 	if (!server_start(k, disk, NODE(OURS "file", disk)) ||
 	    (!is_tpm(disk) && !HAS(disk, "medium") &&
@@ -134,11 +135,11 @@ static bool take_moment(struct keep *k, json_t *tops)
 /* Bytes a second; 0: no limit. The disks are copied side by side, and share the limit by their sizes. */
 static json_int_t speed_of(const struct keep *k, const json_t *disk)
 {
-	double limit = (double)(qmp_u64(k->order, "mib_per_s") << 20), total = 1, share;
+	double limit = (double)(jsonr_u64(k->order, "mib_per_s") << 20), total = 1, share;
 
 	each_disk(one, k)
-		total += (double)qmp_u64(one, "size");
-	share = limit * (double)qmp_u64(disk, "size") / total;
+		total += (double)jsonr_u64(one, "size");
+	share = limit * (double)jsonr_u64(disk, "size") / total;
 	return limit > 0 && share < SPEED_MIN ? SPEED_MIN : (json_int_t)share;
 }
 
@@ -165,7 +166,7 @@ static bool add_job(struct keep *k, const json_t *disk, json_t *actions)
 	return add_bitmap(k, view.text, "changes") &&
 	       QMP(k, "block-dirty-bitmap-merge", "{s:s, s:s, s:[{s:s, s:s+}]}", "node", view.text,
 		   "target", "changes", "bitmaps", "node", NODE("disk", disk), "name", BITMAP,
-		   qmp_str(k->manifest, "parent"));
+		   jsonr_str(k->manifest, "parent"));
 }
 
 /* Returns how many of our jobs go on, or -1. A view that the filter has given up refuses to be read. */
@@ -176,17 +177,17 @@ static int look_at_jobs(struct keep *k, uint64_t *done)
 
 	each_disk(disk, k) {
 		const json_t *job = shelf_find(jobs, "id", NODE(OURS "job", disk));
-		const char *error = job ? qmp_str(job, "error") : "its job is gone";
+		const char *error = job ? jsonr_str(job, "error") : "its job is gone";
 
 		if (*error) {
-			keep_fail(k, "cannot copy %s: %s", qmp_str(disk, "name"),
+			keep_fail(k, "cannot copy %s: %s", jsonr_str(disk, "name"),
 				  strcmp(error, strerror(EACCES)) ? error
 								  : "the place failed, or was too "
 								    "slow for the guest's writes");
 			return -1;
 		}
-		running += strcmp(qmp_str(job, "status"), "concluded") != 0;
-		*done += qmp_u64(job, "current-progress");
+		running += strcmp(jsonr_str(job, "status"), "concluded") != 0;
+		*done += jsonr_u64(job, "current-progress");
 	}
 	return running;
 }
@@ -231,12 +232,12 @@ static bool end_jobs(struct keep *k)
 		bool any = false;
 
 		each_of(job, jobs)
-			if (behind(qmp_str(job, "id"), OURS)) {
+			if (behind(jsonr_str(job, "id"), OURS)) {
 				any = true;
 				QMP(k,
-				    strcmp(qmp_str(job, "status"), "concluded") ? "job-cancel"
-										: "job-dismiss",
-				    "{s:s}", "id", qmp_str(job, "id"));
+				    strcmp(jsonr_str(job, "status"), "concluded") ? "job-cancel"
+										  : "job-dismiss",
+				    "{s:s}", "id", jsonr_str(job, "id"));
 			}
 		k->err = before;
 		if (!any)
@@ -248,8 +249,8 @@ static bool end_jobs(struct keep *k)
 static void delete_nodes(struct keep *k, json_t *nodes, const char *kind)
 {
 	each_of(node, nodes)
-		if (behind(qmp_str(node, "node-name"), kind))
-			QMP(k, "blockdev-del", "{s:s}", "node-name", qmp_str(node, "node-name"));
+		if (behind(jsonr_str(node, "node-name"), kind))
+			QMP(k, "blockdev-del", "{s:s}", "node-name", jsonr_str(node, "node-name"));
 }
 
 bool live_sweep(struct keep *k)
@@ -264,12 +265,12 @@ bool live_sweep(struct keep *k)
 	devices = monitor_ask(k, "query-block", "{}");
 	delete_nodes(k, nodes, OURS "view");
 	each_of(node, nodes)
-		if ((slot = behind(qmp_str(node, "node-name"), OURS "filter")))
+		if ((slot = behind(jsonr_str(node, "node-name"), OURS "filter")))
 			QMP(k, "blockdev-reopen", "{s:[o]}", "options",
 			    top_options(strtoul(slot, NULL, 10), FMT("disk%s", slot)));
 	delete_nodes(k, nodes, OURS "filter");
 	each_of(device, devices)
-		if ((slot = behind(qmp_str(qmp_object(device, "inserted"), "node-name"),
+		if ((slot = behind(jsonr_str(jsonr_object(device, "inserted"), "node-name"),
 				   OURS "top")))
 			attach(k, FMT("/machine/peripheral/vdisk%s", slot), FMT("disk%s", slot));
 	delete_nodes(k, nodes, OURS "top");
@@ -285,9 +286,9 @@ static bool is_spent(const struct keep *k, json_t *bitmaps, const char *name, bo
 	if (!made)
 		return !strcmp(name, NEW_BITMAP(k));
 	each_of(other, bitmaps)
-		newer += strcmp(qmp_str(other, "name"), name) > 0;
+		newer += strcmp(jsonr_str(other, "name"), name) > 0;
 	return newer >= BITMAPS_MAX ||
-	       !strcmp(name, FMT(BITMAP "%s", qmp_str(k->manifest, "parent")));
+	       !strcmp(name, FMT(BITMAP "%s", jsonr_str(k->manifest, "parent")));
 }
 
 void live_settle_bitmaps(struct keep *k, bool made)
@@ -298,9 +299,9 @@ void live_settle_bitmaps(struct keep *k, bool made)
 		json_t *bitmaps = json_object_get(node, "dirty-bitmaps");
 
 		each_of(b, bitmaps)
-			if (behind(qmp_str(b, "name"), BITMAP) &&
-			    is_spent(k, bitmaps, qmp_str(b, "name"), made))
+			if (behind(jsonr_str(b, "name"), BITMAP) &&
+			    is_spent(k, bitmaps, jsonr_str(b, "name"), made))
 				QMP(k, "block-dirty-bitmap-remove", "{s:s, s:s}", "node",
-				    qmp_str(node, "node-name"), "name", qmp_str(b, "name"));
+				    jsonr_str(node, "node-name"), "name", jsonr_str(b, "name"));
 	}
 }

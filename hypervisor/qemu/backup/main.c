@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
- * domus-keep: see hypervisor/keeper.h. The work is done in a session of its own, which outlives the
+ * domus-keep: see hypervisor/backup_worker.h. The work is done in a session of its own, which outlives the
  * agent long enough to thaw the guest. If the worker is killed, this process clears up instead. */
-#include "keep/keep.h"
+#include "qemu_backup/worker.h"
 
-#include "hypervisor/qemu_argv.h"
+#include "qemu/machine/qemu_argv.h"
 
 #include <signal.h>
 #include <sys/stat.h>
@@ -11,16 +11,16 @@
 
 static bool run_order(struct keep *k)
 {
-	if (*qmp_str(k->order, "action"))
+	if (*jsonr_str(k->order, "action"))
 		return keep_repository(k);
-	return *qmp_str(k->order, "memory") ? keep_memory(k) : keep_backup(k);
+	return *jsonr_str(k->order, "memory") ? keep_memory(k) : keep_backup(k);
 }
 
 static int work(struct keep *k)
 {
 	setsid();
-	if (*qmp_str(k->order, "stem")) /* a QEMU of an earlier version has no home yet */
-		mkdir(FMT("%s" QEMU_HOME, qmp_str(k->order, "stem")), 0700);
+	if (*jsonr_str(k->order, "stem")) /* a QEMU of an earlier version has no home yet */
+		mkdir(FMT("%s" QEMU_HOME, jsonr_str(k->order, "stem")), 0700);
 	if (run_order(k))
 		return 0;
 	fputs(k->err.text, stdout);
@@ -34,7 +34,7 @@ static int watch(struct keep *k, pid_t worker)
 	if (worker > 0 && waitpid(worker, &status, 0) == worker && WIFEXITED(status))
 		return WEXITSTATUS(status);
 	k->cleans = true;
-	if (*qmp_str(k->order, "stem") && monitor_open(k))
+	if (*jsonr_str(k->order, "stem") && monitor_open(k))
 		live_sweep(k);
 	return 1;
 }

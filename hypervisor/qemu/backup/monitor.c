@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * QMP, one command at a time, on a monitor beside the agent's. */
-#include "keep.h"
+#include "worker.h"
 
-#include "hypervisor/qemu_argv.h"
+#include "qemu/machine/qemu_argv.h"
 
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -101,7 +101,7 @@ bool monitor_give(struct keep *k, const char *name, int fd)
 /* A machine of layout 1 has only one spare monitor. An answer to an earlier keeper has another id. */
 bool monitor_open(struct keep *k)
 {
-	const char *stem = qmp_str(k->order, "stem");
+	const char *stem = jsonr_str(k->order, "stem");
 	bool own = access(FMT("%s" QEMU_KEEP_SOCKET, stem), F_OK) == 0;
 
 	k->calls = (uint64_t)getpid() << 32;

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0
  * A new backup on its shelf. It gets its name when all of it is on the disk. All but place_file run by keep_apart. */
-#include "keep.h"
+#include "worker.h"
 
-#include "shelf/request.h"
-#include "shelf/shelf.h"
+#include "backup/request.h"
+#include "backup/backups.h"
 
 #include <fcntl.h>
 #include <sys/stat.h>
@@ -14,17 +14,17 @@
 
 static struct words shelf_path(const struct keep *k)
 {
-	return keep_words("%s/%s", qmp_str(k->order, "place"), qmp_str(k->manifest, "guest"));
+	return keep_words("%s/%s", jsonr_str(k->order, "place"), jsonr_str(k->manifest, "guest"));
 }
 
 static struct words partial(const struct keep *k)
 {
-	return keep_words("%s/%s" SHELF_PARTIAL, shelf_path(k).text, qmp_str(k->manifest, "id"));
+	return keep_words("%s/%s" SHELF_PARTIAL, shelf_path(k).text, jsonr_str(k->manifest, "id"));
 }
 
 struct words place_file(const struct keep *k, const json_t *disk)
 {
-	return keep_words("%s/%s.qcow2", partial(k).text, qmp_str(disk, "name"));
+	return keep_words("%s/%s.qcow2", partial(k).text, jsonr_str(disk, "name"));
 }
 
 static int open_shelf(const struct keep *k)
@@ -34,7 +34,8 @@ static int open_shelf(const struct keep *k)
 
 static bool refused(struct keep *k)
 {
-	return keep_fail(k, "cannot write to %s: %s", qmp_str(k->order, "place"), strerror(errno));
+	return keep_fail(k, "cannot write to %s: %s", jsonr_str(k->order, "place"),
+			 strerror(errno));
 }
 
 static bool may_follow(const struct keep *k, const json_t *list, const json_t *last)
@@ -42,18 +43,19 @@ static bool may_follow(const struct keep *k, const json_t *list, const json_t *l
 	size_t longest = HAS(k->manifest, "scheduled") ? CHAIN_SCHEDULED : CHAIN_MAX;
 
 	return !HAS(k->order, "full") &&
-	       strcmp(qmp_str(last, "id"), qmp_str(k->manifest, "id")) < 0 &&
-	       strcmp(qmp_str(json_array_get(list, longest - 1), "full"), qmp_str(last, "full"));
+	       strcmp(jsonr_str(last, "id"), jsonr_str(k->manifest, "id")) < 0 &&
+	       strcmp(jsonr_str(json_array_get(list, longest - 1), "full"),
+		      jsonr_str(last, "full"));
 }
 
 bool place_prepare(struct keep *k)
 {
-	const char *mark = qmp_str(k->order, "mark");
+	const char *mark = jsonr_str(k->order, "mark");
 	json_auto_t *list = NULL;
 	const json_t *last;
 	int shelf;
 
-	if (*mark && request_check_mark(qmp_str(k->order, "place"), mark, &k->err) < 0)
+	if (*mark && request_check_mark(jsonr_str(k->order, "place"), mark, &k->err) < 0)
 		return false;
 	shelf = mkdir(shelf_path(k).text, 0700) == 0 || errno == EEXIST ? open_shelf(k) : -1;
 	if (shelf < 0)
@@ -63,12 +65,12 @@ bool place_prepare(struct keep *k)
 	last = json_array_get(list, 0);
 	each_disk(disk, k) {
 		const json_t *old =
-			shelf_find(json_object_get(last, "disks"), "name", qmp_str(disk, "name"));
+			shelf_find(json_object_get(last, "disks"), "name", jsonr_str(disk, "name"));
 		bool changes =
 			may_follow(k, list, last) &&
-			HAS(qmp_object(disk, "since"), qmp_str(last, "id")) &&
-			qmp_u64(old, "size") == qmp_u64(disk, "size") &&
-			shelf_check(shelf, list, last, qmp_str(disk, "name"), false, NULL) == 0;
+			HAS(jsonr_object(disk, "since"), jsonr_str(last, "id")) &&
+			jsonr_u64(old, "size") == jsonr_u64(disk, "size") &&
+			shelf_check(shelf, list, last, jsonr_str(disk, "name"), false, NULL) == 0;
 
 		json_object_set_new(disk, "changes", json_boolean(changes));
 		if (changes) {
@@ -86,7 +88,7 @@ static bool sync_folder(const char *path)
 
 bool place_commit(struct keep *k)
 {
-	const char *parent = qmp_str(k->manifest, "parent");
+	const char *parent = jsonr_str(k->manifest, "parent");
 	int shelf = open_shelf(k);
 	FILE *f;
 
@@ -107,24 +109,24 @@ bool place_commit(struct keep *k)
 	if (!f || json_dumpf(k->manifest, f, JSON_INDENT(2) | JSON_SORT_KEYS) < 0 || fflush(f) ||
 	    fsync(fileno(f)) < 0 || !sync_folder(partial(k).text))
 		return refused(k);
-	if (renameat(shelf, partial(k).text, shelf, qmp_str(k->manifest, "id")) < 0 ||
+	if (renameat(shelf, partial(k).text, shelf, jsonr_str(k->manifest, "id")) < 0 ||
 	    fsync(shelf) < 0)
 		return refused(k);
-	return sync_folder(qmp_str(k->order, "place")) || refused(k);
+	return sync_folder(jsonr_str(k->order, "place")) || refused(k);
 }
 
 bool place_prune(struct keep *k)
 {
 	json_auto_t *result = NULL,
-		    *request =
-			    json_pack("{s:s, s:s, s:s, s:s, s:O}", "action", "prune", "path",
-				      qmp_str(k->order, "place"), "id", qmp_str(k->order, "mark"),
-				      "guest", qmp_str(k->manifest, "guest"), "claims",
-				      json_object_get(k->order, "claims"));
+		    *request = json_pack("{s:s, s:s, s:s, s:s, s:O}", "action", "prune", "path",
+					 jsonr_str(k->order, "place"), "id",
+					 jsonr_str(k->order, "mark"), "guest",
+					 jsonr_str(k->manifest, "guest"), "claims",
+					 json_object_get(k->order, "claims"));
 
 	if (request_run(request, &result, &k->err) < 0)
 		return false;
-	if (qmp_u64(result, "deleted"))
+	if (jsonr_u64(result, "deleted"))
 		json_object_set(k->manifest, "pruned", json_object_get(result, "text"));
 	return true;
 }

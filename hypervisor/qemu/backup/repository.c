@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Runs a request in a repository (shelf/request.h), in a child that is given up if it hangs. */
-#include "keep.h"
+#include "worker.h"
 
-#include "shelf/request.h"
+#include "backup/request.h"
 
 static bool run(struct keep *k)
 {

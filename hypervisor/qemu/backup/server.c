@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * qemu-nbd writes a backup's file, and QEMU gets only a socket: nobody can take back a write to a folder that hangs, but a socket can be cut. */
-#include "keep.h"
+#include "worker.h"
 
-#include "hypervisor/qemu_argv.h"
+#include "qemu/machine/qemu_argv.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -13,18 +13,18 @@
 
 static struct words socket_path(const struct keep *k, const struct server *s)
 {
-	return keep_words("%s" QEMU_HOME "/k%td", qmp_str(k->order, "stem"), s - k->servers);
+	return keep_words("%s" QEMU_HOME "/k%td", jsonr_str(k->order, "stem"), s - k->servers);
 }
 
 static bool make_file(struct keep *k, const json_t *disk)
 {
-	struct words size = keep_words("%llu", (unsigned long long)qmp_u64(disk, "size"));
+	struct words size = keep_words("%llu", (unsigned long long)jsonr_u64(disk, "size"));
 
 	if (!HAS(disk, "changes"))
 		return RUN(k, "qemu-img", "create", "-qf", "qcow2", place_file(k, disk).text,
 			   size.text);
 	return RUN(k, "qemu-img", "create", "-qf", "qcow2", "-uF", "qcow2", "-b",
-		   FMT("../%s/%s.qcow2", qmp_str(k->manifest, "parent"), qmp_str(disk, "name")),
+		   FMT("../%s/%s.qcow2", jsonr_str(k->manifest, "parent"), jsonr_str(disk, "name")),
 		   place_file(k, disk).text, size.text);
 }
 

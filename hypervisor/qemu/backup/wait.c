@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Waiting with limits: for descriptors, and for children that may hang in a file system. */
-#include "keep.h"
+#include "worker.h"
 
 #include <fcntl.h>
 #include <poll.h>

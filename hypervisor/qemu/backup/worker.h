@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * domus-keep does for the agent what takes long and may hang: see hypervisor/keeper.h.
+ * domus-keep does for the agent what takes long and may hang: see hypervisor/backup_worker.h.
  *
  * The process that talks to QEMU never touches the place. Its children do, and it gives them up when they stand still.
  * A function that returns false or NULL has called keep_fail. */
-#ifndef DOMUS_KEEP_KEEP_H
-#define DOMUS_KEEP_KEEP_H
+#ifndef DOMUS_QEMU_BACKUP_WORKER_H
+#define DOMUS_QEMU_BACKUP_WORKER_H
 
 #include "base/mem.h"
-#include "hypervisor/keeper.h"
-#include "hypervisor/qmp.h"
-#include "hypervisor/spec.h"
+#include "hypervisor/backup_worker.h"
+#include "qemu/qmp.h"
+#include "spec/spec.h"
 
 #include <jansson.h>
 #include <limits.h>

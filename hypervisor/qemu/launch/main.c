@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * domus-launch: see hypervisor/launch.h. QEMU's own -daemonize forks, which its sandbox would have to allow. */
-#include "hypervisor/launch.h"
+ * domus-launch: see hypervisor/qemu/launch.h. QEMU's own -daemonize forks, which its sandbox would have to allow. */
+#include "qemu/launch.h"
 
 #include <errno.h>
 #include <fcntl.h>

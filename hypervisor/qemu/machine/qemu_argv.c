@@ -7,7 +7,7 @@
 #include "qemu_argv.h"
 
 #include "qemu_parts.h"
-#include "spec_place.h"
+#include "spec/spec_place.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * From a guest specification to QEMU's command line, and back as far as adoption needs. Pure. */
-#ifndef DOMUS_HYPERVISOR_QEMU_ARGV_H
-#define DOMUS_HYPERVISOR_QEMU_ARGV_H
+#ifndef DOMUS_QEMU_ARGV_H
+#define DOMUS_QEMU_ARGV_H
 
-#include "accel.h"
-#include "spec.h"
+#include "qemu/accel.h"
+#include "hypervisor/slice.h"
+#include "spec/spec.h"
 
 struct qemu_argv_args {
 	const struct guest_spec *spec; /* complete: with uuid and MACs */
@@ -46,7 +47,6 @@ const char *qemu_cpu(const struct qemu_argv_args *a);
 /* What a guest's files are called: DIR/UUID.SUFFIX, with DIR by kind. On the heap. */
 char *qemu_path(const char *dir, const struct id *uuid, const char *suffix);
 #define QEMU_AGENT_SOCKET  "agent.qmp" /* the agent's monitor */
-#define QEMU_GUARD_SOCKET  "guard.qmp" /* one for whoever checks from outside */
 #define QEMU_KEEP_SOCKET   "keep.qmp"  /* one for keepers, since layout 2 */
 #define QEMU_SERIAL_SOCKET "serial"
 #define QEMU_VNC_SOCKET    "vnc"
@@ -54,12 +54,10 @@ char *qemu_path(const char *dir, const struct id *uuid, const char *suffix);
 #define QEMU_TPM_SOCKET    "tpm"
 #define QEMU_TPM_PIDFILE   "tpm.pid"
 #define QEMU_HOME          "home"
-#define QEMU_CGROUP        "guest"
 #define QEMU_PIDFILE       "pid"
-#define QEMU_RECORD        "json"
 
 #define QEMU_PORT_CHARDEV  "port0" /* by which QEMU names that port, and whoever opens it */
-#define QEMU_DISK_FILE	   "-file" /* behind disk0, disk1 ...: what is under an image on a device, see qemu_room.c */
+#define QEMU_DISK_FILE	   "-file" /* behind disk0, disk1 ...: what is under an image on a device, see qemu_thin_grow.c */
 #define QEMU_PORT_DEVICE   "vport0"
 
 /*

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The QEMU driver: carries out a plan (qemu_plan.h), one action after the other. */
-#include "qemu_int.h"
-#include "qemu_tap.h"
+#include "qemu/qemu_int.h"
+#include "net/tap.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -68,8 +68,8 @@ static bool lists(const json_t *list, const char *name)
 	size_t i;
 
 	json_array_foreach(list, i, item)
-		if (!strcmp(qmp_str(item, "name"), name) ||
-		    !strcmp(qmp_str(item, "node-name"), name))
+		if (!strcmp(jsonr_str(item, "name"), name) ||
+		    !strcmp(jsonr_str(item, "node-name"), name))
 			return true;
 	return false;
 }
@@ -185,10 +185,10 @@ int qemu_change(void *drv, struct domain *d, const struct guest_spec *from,
 /* A request to unplug cannot be taken back: the guest may follow it at any later time. */
 void qemu_device_left(struct domain *d, const struct json_t *data)
 {
-	if (!*qmp_str(data, "device"))
+	if (!*jsonr_str(data, "device"))
 		return;
 	for (size_t i = 0; i < d->change.plan.n; i++)
-		if (!strcmp(d->change.plan.v[i].with, qmp_str(data, "device")))
+		if (!strcmp(d->change.plan.v[i].with, jsonr_str(data, "device")))
 			return;
 	d->info.strayed = true;
 	qemu_event(d, DOMAIN_EV_EJECTED, "the guest has ejected a device");

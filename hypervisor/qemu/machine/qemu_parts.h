@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Drives and cards as QEMU builds them. The command line and hot-plug take the same parts, so the
  * target of a migration gets the very devices that were plugged into the source. Pure. */
-#ifndef DOMUS_HYPERVISOR_QEMU_PARTS_H
-#define DOMUS_HYPERVISOR_QEMU_PARTS_H
+#ifndef DOMUS_QEMU_PARTS_H
+#define DOMUS_QEMU_PARTS_H
 
 #include "qemu_argv.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What has to be done to a QEMU so that it fits another definition, as data. Pure. */
-#ifndef DOMUS_HYPERVISOR_QEMU_PLAN_H
-#define DOMUS_HYPERVISOR_QEMU_PLAN_H
+#ifndef DOMUS_QEMU_PLAN_H
+#define DOMUS_QEMU_PLAN_H
 
 #include "qemu_argv.h"
 

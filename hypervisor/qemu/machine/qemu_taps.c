@@ -5,8 +5,8 @@
  * that: a killed QEMU would be dead so much later, or this agent deaf. So the agent keeps its own
  * descriptors as long as the process lives, and then hands them to a child that only ends. Until
  * it has, the guest's next process waits, since its taps have the same names. */
-#include "qemu_int.h"
-#include "qemu_tap.h"
+#include "qemu/qemu_int.h"
+#include "net/tap.h"
 
 #include <stdlib.h>
 #include <unistd.h>

@@ -3,8 +3,8 @@
  *
  * The kernel queues only what leaves an interface. So what the guest sends takes a detour through an
  * ifb, which has the tap's name with "dif" in front, and which outlives the tap unless it is deleted. */
-#include "qemu_int.h"
-#include "qemu_tap.h"
+#include "qemu/qemu_int.h"
+#include "net/tap.h"
 
 #include <stdio.h>
 

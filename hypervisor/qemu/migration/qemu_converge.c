@@ -3,7 +3,7 @@
  *
  * First it may stand still for longer. QEMU takes more streams and a brake only before it begins, so then the
  * migration is given up, and policy orders the next one with both. There the brake is pulled last. */
-#include "qemu_int.h"
+#include "qemu/qemu_int.h"
 
 #include <stdio.h>
 

@@ -4,7 +4,7 @@
  * QEMU flushes all images while the guest stands still. On a slow disk with much in its cache that takes longer than the guest may
  * stand, and looks as if the target were silent. So the files are flushed from outside while the guest runs: before it is sent, and again
  * and again until it stops. */
-#include "qemu_int.h"
+#include "qemu/qemu_int.h"
 
 #include <jansson.h>
 #include <string.h>
@@ -42,9 +42,9 @@ static void synced(void *ctx, const struct child_end *end)
 /* The files and devices that it writes to; a server's disks have no path here. */
 static bool is_written(const json_t *node)
 {
-	const char *driver = qmp_str(node, "drv");
+	const char *driver = jsonr_str(node, "drv");
 
-	return !json_is_true(json_object_get(node, "ro")) && qmp_str(node, "file")[0] == '/' &&
+	return !json_is_true(json_object_get(node, "ro")) && jsonr_str(node, "file")[0] == '/' &&
 	       (strcmp(driver, "file") == 0 || strcmp(driver, "host_device") == 0);
 }
 
@@ -60,7 +60,7 @@ static void nodes_known(void *ctx, const struct err *err, const struct json_t *d
 
 	json_array_foreach(data, i, node)
 		if (is_written(node) && n < ARRAY_SIZE(argv) - 1) {
-			argv[n] = qemu_real_path(d, qmp_str(node, "file"), paths[n]);
+			argv[n] = qemu_real_path(d, jsonr_str(node, "file"), paths[n]);
 			n++;
 		}
 	if (err->code || n == 2 || d->flush.child ||

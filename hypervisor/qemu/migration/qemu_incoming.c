@@ -2,7 +2,7 @@
  * The QEMU driver: live migration, the target's end: it loads everything and stands still.
  *
  * With late-block-activate and -S neither its disks nor its vCPUs begin before activate. */
-#include "qemu_int.h"
+#include "qemu/qemu_int.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -117,7 +117,7 @@ static void target_loaded(void *ctx, const struct err *err, const struct json_t 
 
 	if (err->code || d->info.state != DOMAIN_INCOMING)
 		return;
-	state = qemu_state_of(d, qmp_str(data, "status"));
+	state = qemu_state_of(d, jsonr_str(data, "status"));
 	if (state != DOMAIN_LOADED) {
 		qemu_event(d, DOMAIN_EV_FAILED, "what arrived is not a guest that could go on");
 		return;

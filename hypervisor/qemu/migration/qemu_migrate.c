@@ -4,7 +4,7 @@
  * The source finishes and stands still; who runs then is decided above us. Until it has said
  * "completed" QEMU resumes it by itself on any failure, which is right: only the source may run
  * before the hand-over. */
-#include "qemu_int.h"
+#include "qemu/qemu_int.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -41,16 +41,16 @@ void qemu_send_forget(struct domain *d)
 
 static void read_progress(struct domain *d, const struct json_t *data)
 {
-	const struct json_t *ram = qmp_object(data, "ram");
+	const struct json_t *ram = jsonr_object(data, "ram");
 
 	if (ram) {
-		d->info.sent_bytes = qmp_u64(ram, "transferred");
-		d->info.total_bytes = qmp_u64(ram, "total");
-		d->info.remaining_bytes = qmp_u64(ram, "remaining");
-		qemu_ladder_progress(d, d->info.sent_bytes + qmp_u64(ram, "duplicate") * qmp_u64(ram, "page-size"));
+		d->info.sent_bytes = jsonr_u64(ram, "transferred");
+		d->info.total_bytes = jsonr_u64(ram, "total");
+		d->info.remaining_bytes = jsonr_u64(ram, "remaining");
+		qemu_ladder_progress(d, d->info.sent_bytes + jsonr_u64(ram, "duplicate") * jsonr_u64(ram, "page-size"));
 	}
-	d->info.total_ms = (uint32_t)qmp_u64(data, "total-time");
-	d->info.downtime_ms = (uint32_t)qmp_u64(data, "downtime");
+	d->info.total_ms = (uint32_t)jsonr_u64(data, "total-time");
+	d->info.downtime_ms = (uint32_t)jsonr_u64(data, "downtime");
 }
 
 static void deadline_over(void *ctx);
@@ -74,7 +74,7 @@ static void progress_known(void *ctx, const struct err *err, const struct json_t
 	if (err->code)
 		return;
 	/* The event of its end may have been lost with a connection. */
-	source_event(d, qmp_str(data, "status"));
+	source_event(d, jsonr_str(data, "status"));
 	if (d->send.ending)
 		return;
 	read_progress(d, data);
@@ -99,7 +99,7 @@ static void end_if_running(void *ctx, const struct err *err, const struct json_t
 {
 	struct domain *d = ctx;
 
-	if (!err->code && d->info.state == DOMAIN_SENDING && !d->send.ending && !strcmp(qmp_str(data, "status"), "running"))
+	if (!err->code && d->info.state == DOMAIN_SENDING && !d->send.ending && !strcmp(jsonr_str(data, "status"), "running"))
 		end_unsent(d, "QEMU does not end the migration");
 }
 
@@ -252,7 +252,7 @@ static void stay_frozen(struct domain *d)
 static void settled(void *ctx, const struct err *err, const struct json_t *data)
 {
 	struct domain *d = ctx;
-	const char *status = qmp_str(data, "status");
+	const char *status = jsonr_str(data, "status");
 	enum domain_state state = qemu_state_of(d, status);
 
 	if (d->info.state != DOMAIN_SENDING)
@@ -284,7 +284,7 @@ static void ask_settled(void *ctx)
 static void reason_known(void *ctx, const struct err *err, const struct json_t *data)
 {
 	struct domain *d = ctx;
-	const char *said = qmp_str(data, "error-desc");
+	const char *said = jsonr_str(data, "error-desc");
 
 	if (!d->send.why[0])
 		snprintf(d->send.why, sizeof(d->send.why), "%s",
@@ -338,7 +338,7 @@ static void source_event(struct domain *d, const char *status)
 
 void qemu_migration_event(struct domain *d, const struct json_t *data)
 {
-	const char *status = qmp_str(data, "status");
+	const char *status = jsonr_str(data, "status");
 
 	if (d->info.state == DOMAIN_INCOMING)
 		qemu_incoming_event(d, status);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The QEMU driver: what both ends of a migration set. QEMU keeps these settings, so each is set each time. */
-#include "qemu_int.h"
+#include "qemu/qemu_int.h"
 
 #include <jansson.h>
 
@@ -59,7 +59,7 @@ static json_t *capabilities(const struct domain *d, bool source)
 	return list;
 }
 
-/* The brake stays loose until qemu_ladder.c pulls it. */
+/* The brake stays loose until qemu_converge.c pulls it. */
 void qemu_way_set(struct domain *d, bool source, qmp_done_fn *done)
 {
 	d->way_failed = (struct err){ 0 };

@@ -3,8 +3,8 @@
  *
  * QEMU connects to an NBD server with its guest standing still, and QEMU 7.2 never returns from a TLS
  * handshake that breaks. So a relay makes that connection, and QEMU gets the relay once it has greeted. */
-#include "launch.h"
-#include "qemu_int.h"
+#include "qemu/launch.h"
+#include "qemu/qemu_int.h"
 
 #include "base/program.h"
 

@@ -4,8 +4,8 @@
  *
  * When the guest stands still for the last pass, QEMU waits for us. It is told to go on only after each
  * mirror has ended whole and flushed, so "sent" also means that the target has all of the disks. */
-#include "qemu_int.h"
-#include "qemu_parts.h"
+#include "qemu/qemu_int.h"
+#include "qemu/machine/qemu_parts.h"
 
 #include <jansson.h>
 #include <stdio.h>
@@ -113,14 +113,14 @@ static struct mirrors count_mirrors(const json_t *jobs)
 	size_t i;
 
 	json_array_foreach(jobs, i, job) {
-		if (strcmp(qmp_str(job, "type"), "mirror"))
+		if (strcmp(jsonr_str(job, "type"), "mirror"))
 			continue;
-		m.ready += !strcmp(qmp_str(job, "status"), "ready");
-		m.ended += !strcmp(qmp_str(job, "status"), "concluded");
-		m.done += qmp_u64(job, "current-progress");
-		m.all += qmp_u64(job, "total-progress");
-		if (*qmp_str(job, "error"))
-			m.error = qmp_str(job, "error");
+		m.ready += !strcmp(jsonr_str(job, "status"), "ready");
+		m.ended += !strcmp(jsonr_str(job, "status"), "concluded");
+		m.done += jsonr_u64(job, "current-progress");
+		m.all += jsonr_u64(job, "total-progress");
+		if (*jsonr_str(job, "error"))
+			m.error = jsonr_str(job, "error");
 	}
 	return m;
 }

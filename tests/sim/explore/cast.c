@@ -2,7 +2,7 @@
  * The guests and volumes of a cluster that is to have trouble. */
 #include "cast.h"
 
-#include "policy/room.h"
+#include "policy/node_capacity.h"
 #include "world/fail.h"
 
 #include <stdio.h>

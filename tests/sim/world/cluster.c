@@ -3,7 +3,7 @@
 #include "cluster.h"
 
 #include "fail.h"
-#include "hypervisor/spec.h"
+#include "spec/spec.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 #include "base/buf.h"
 #include "base/table.h"
 #include "engine/engine.h"
-#include "hypervisor/sim.h"
+#include "sim/sim.h"
 #include "storage/sim.h"
 
 #include <stdbool.h>

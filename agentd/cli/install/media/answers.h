@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Answer files: their kinds, how each kind reaches its installer, and Domus's own templates. */
-#ifndef DOMUS_INSTALL_ANSWERS_H
-#define DOMUS_INSTALL_ANSWERS_H
+#ifndef DOMUS_MEDIA_ANSWERS_H
+#define DOMUS_MEDIA_ANSWERS_H
 
 #include "base/buf.h"
-#include "install/login.h"
+#include "media/login.h"
 
 #include <stdbool.h>
 

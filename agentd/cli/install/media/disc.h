@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The small ISO that carries answers and, where needed, boots an installer's kernel. As a volume it
  * reaches every node. The calls block, and return 0 or a negative errno. */
-#ifndef DOMUS_INSTALL_DISC_H
-#define DOMUS_INSTALL_DISC_H
+#ifndef DOMUS_MEDIA_DISC_H
+#define DOMUS_MEDIA_DISC_H
 
-#include "install/answers.h"
-#include "install/scratch.h"
+#include "media/answers.h"
+#include "media/scratch.h"
 
 #define DISC_FILE "disc.iso" /* the result, in the scratch folder */
 

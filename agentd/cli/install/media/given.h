@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Keys, passwords and answers as people's editors save them. */
-#ifndef DOMUS_INSTALL_GIVEN_H
-#define DOMUS_INSTALL_GIVEN_H
+#ifndef DOMUS_MEDIA_GIVEN_H
+#define DOMUS_MEDIA_GIVEN_H
 
 #include "base/buf.h"
 #include "base/err.h"

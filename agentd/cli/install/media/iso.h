@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the head of an ISO 9660 image says. */
-#ifndef DOMUS_INSTALL_ISO_H
-#define DOMUS_INSTALL_ISO_H
+#ifndef DOMUS_MEDIA_ISO_H
+#define DOMUS_MEDIA_ISO_H
 
 #include "base/err.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The name of a new system and its first user, checked so that no answer file needs quoting. */
-#ifndef DOMUS_INSTALL_LOGIN_H
-#define DOMUS_INSTALL_LOGIN_H
+#ifndef DOMUS_MEDIA_LOGIN_H
+#define DOMUS_MEDIA_LOGIN_H
 
 #include "base/err.h"
 #include "base/vec.h"

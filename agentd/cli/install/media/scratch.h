@@ -3,8 +3,8 @@
  *
  * From open to close, SIGINT, SIGTERM and SIGHUP are held back, so that the caller can clear
  * up. All calls block; those that fail return a negative errno. */
-#ifndef DOMUS_INSTALL_SCRATCH_H
-#define DOMUS_INSTALL_SCRATCH_H
+#ifndef DOMUS_MEDIA_SCRATCH_H
+#define DOMUS_MEDIA_SCRATCH_H
 
 #include "base/buf.h"
 #include "base/err.h"

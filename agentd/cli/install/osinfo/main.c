@@ -2,7 +2,7 @@
  * domus-osinfo OS ISO NAME: prints what a system needs, for `domus guest install`.
  *
  * It is a program of its own, since libosinfo takes a second and 60 MB. */
-#include "systems/systems.h"
+#include "osinfo/systems.h"
 
 int main(int argc, char **argv)
 {

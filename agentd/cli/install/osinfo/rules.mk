@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
-ROOMS += systems
-systems.dir := agentd/osinfo
-systems.may := base
-systems.pkg := jansson libosinfo-1.0
-systems.adapters := %
-systems.units := systems
+ROOMS += osinfo
+osinfo.dir := agentd/cli/install/osinfo
+osinfo.may := base
+osinfo.pkg := jansson libosinfo-1.0
+osinfo.adapters := %
+osinfo.units := systems
 
 PROGRAMS += domus-osinfo
-domus-osinfo.main := agentd/osinfo/main.c
-domus-osinfo.may := base systems
+domus-osinfo.main := agentd/cli/install/osinfo/main.c
+domus-osinfo.may := base osinfo
 domus-osinfo.install := bin

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What libosinfo knows of operating systems. Only domus-osinfo links this. */
-#ifndef DOMUS_SYSTEMS_SYSTEMS_H
-#define DOMUS_SYSTEMS_SYSTEMS_H
+#ifndef DOMUS_OSINFO_SYSTEMS_H
+#define DOMUS_OSINFO_SYSTEMS_H
 
 #include "base/err.h"
 

@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Members of JSON objects that may be anything. */
+#ifndef DOMUS_BASE_JSONR_H
+#define DOMUS_BASE_JSONR_H
+
+#include <stdint.h>
+
+struct json_t;
+
+/* The member if it has that type, else "", 0 or NULL. It belongs to @object, which may be NULL. */
+const char *jsonr_str(const struct json_t *object, const char *key);
+uint64_t jsonr_u64(const struct json_t *object, const char *key);
+const struct json_t *jsonr_object(const struct json_t *object, const char *key);
+
+#endif
