@@ -92,7 +92,7 @@ static int sort_word(struct change *c, const char *word, struct words *w)
 	bool no_key =
 		verb_for(name) || (!strcmp(name, "hostname") && !cli_bool(c->spec, "cloud_init"));
 	bool is_fact = is_fact_here(c, name);
-	struct err err = { 0 };
+	struct err err = { 0 }, refusal;
 	struct fact fact;
 	int r = no_key ? -ENOENT : settings_apply(c->spec, word, &err);
 
@@ -105,6 +105,8 @@ static int sort_word(struct change *c, const char *word, struct words *w)
 		return cli_error(c->cli, EXIT_USAGE,
 				 "guest set: %s; for a fact of that name use `domus guest fact`",
 				 err.text);
+	if (r < 0 && *value && fact_parse(name, value, &fact, &refusal) < 0)
+		return change_misuse(c->cli, r == -EINVAL ? err.text : refusal.text);
 	w->any_setting |= r == 0;
 	if (r < 0 || (is_fact && fact_parse(name, *value ? value : "x", &fact, NULL) == 0))
 		json_object_set_new(w->facts, name, json_string(value));
@@ -114,11 +116,29 @@ static int sort_word(struct change *c, const char *word, struct words *w)
 	return 0;
 }
 
+static bool has_room_for_facts(const struct change *c, json_t *wanted)
+{
+	json_auto_t *all = json_object();
+	const char *name;
+	json_t *value;
+
+	json_object_update(all, json_object_get(c->before.result, "facts"));
+	json_object_foreach(wanted, name, value)
+		json_string_length(value) ? json_object_set(all, name, value)
+					  : json_object_del(all, name);
+	return json_object_size(all) <= FACTS_MAX;
+}
+
+/* These are two requests, so whatever the second one would refuse is refused before the first. */
 static int set_both(struct change *c, const struct words *w)
 {
 	struct reply r;
-	int ret = w->doubt.code ? change_misuse(c->cli, w->doubt.text) : change_send(c);
+	int ret;
 
+	if (!has_room_for_facts(c, w->facts))
+		return cli_error(c->cli, EXIT_REFUSED, "guest set: a guest has at most %d facts",
+				 FACTS_MAX);
+	ret = w->doubt.code ? change_misuse(c->cli, w->doubt.text) : change_send(c);
 	if (ret || !json_object_size(w->facts))
 		return ret;
 	ret = cli_call(c->cli, METHOD_FACTS_SET,
