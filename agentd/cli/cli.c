@@ -282,8 +282,11 @@ int cli_read_bytes(struct cli *cli, const char *path, size_t max, struct buf *ou
 	failed = ferror(f);
 	if (!from_in)
 		fclose(f);
-	if (failed || out->len > max)
-		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", verb, path, failed ? "cannot be read" : "too long");
+	if (failed)
+		return cli_error(cli, EXIT_USAGE, "%s: %s: cannot be read", verb, path);
+	if (out->len > max)
+		return cli_error(cli, EXIT_USAGE, "%s: %s is too long: the limit is %zu %s", verb, path, max % 1024 ? max : max / 1024,
+				 max % 1024 ? "bytes" : "KiB");
 	return 0;
 }
 

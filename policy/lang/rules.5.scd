@@ -180,7 +180,7 @@ the one that stands first holds. Weights are added up.
 # LIMITS
 
 A text has at most 1 MiB and 10,000 statements, a set 10,000 names and comparisons, those of its groups included. Brackets stand in one another 16
-deep, groups 8. A cluster's own policy has to fit into one entry of its ledger, which is about 24 KiB.
+deep, groups 8. A cluster's own policy has to fit into one entry of its ledger: 24 KiB. A longer text can be checked and planned only with *--from*.
 
 # SEE ALSO
 

@@ -5,6 +5,7 @@
 
 #include "base/mem.h"
 #include "base/zoneinfo.h"
+#include "policy/lang/lang.h"
 #include "policy/text.h"
 #include "cli/text.h"
 
@@ -75,10 +76,12 @@ static int read_policy(struct cli *cli, const char *path, const struct model *m,
 		       struct problems *problems)
 {
 	struct rules *rules = NULL;
-	int rc = cli_read_file(cli, path, MODEL_POLICY_MAX, ret_text);
+	int rc = cli_read_file(cli, path, cli_flag(cli, OPT_FROM) ? RULES_TEXT_MAX : MODEL_POLICY_MAX, ret_text);
 
 	if (rc)
 		return rc;
+	if (ret_text->len > MODEL_POLICY_MAX)
+		cli_error(cli, 0, "%s is too long for a cluster, which takes 24 KiB of rules", path);
 	if (rules_add_zones(ret_text, zoneinfo_read, problems) < 0 ||
 	    rules_parse(buf_cstr(ret_text), ret_text->len, problems, &rules) < 0)
 		rc = EXIT_USAGE;
