@@ -26,6 +26,13 @@ static int read_file(struct install *in, enum cli_option option, struct buf *out
 	return 0;
 }
 
+static bool has_outer_blank(const char *line)
+{
+	size_t len = strcspn(line, "\n");
+
+	return len && (strchr(" \t", line[0]) || strchr(" \t", line[len - 1]));
+}
+
 static int read_login_file(struct install *in, enum cli_option option, login_fn *take)
 {
 	_cleanup_(buf_free) struct buf text = { 0 };
@@ -34,6 +41,11 @@ static int read_login_file(struct install *in, enum cli_option option, login_fn 
 
 	if (ret == 0 && text.len && take(&in->login, text.data, &err) < 0)
 		return install_fail(in, in->cli->options[option], &err);
+	if (ret == 0 && option == OPT_PASSWORD_FILE && has_outer_blank(buf_cstr(&text)))
+		cli_error(in->cli, 0,
+			  "warning: the password in %s begins or ends with a blank, which is part "
+			  "of it",
+			  in->cli->options[option]);
 	return ret;
 }
 
