@@ -101,6 +101,8 @@ enum cli_option {
 	OPT_OLD_CLUSTER_IS_OFF,
 	OPT_CONFIGURATION,
 	OPT_FILESYSTEM,
+	OPT_MACHINE,
+	OPT_VERBOSE,
 	OPT_MAX
 };
 typedef unsigned __int128 cli_option_set;

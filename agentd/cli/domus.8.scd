@@ -356,7 +356,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	(about to be started again) or *held* (given up after too many failures; the reason says why, and
 	*guest start* tries again). One that can say whether it is *ready* does so too: see *READINESS*.
 
-*guest define* _FILE_ [*--force*] [*--dry-run*] [*--origin* _TEMPLATE_@_VERSION_] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_]
+*guest define* _FILE_ [*--force*] [*--dry-run*] [*--origin* _TEMPLATE_@_VERSION_] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--verbose*]
 	Makes a guest of a specification, or changes one that is stopped. Never starts it. "-" is the
 	standard input. See *domus-guest*(5). _FILE_ may also be an xl.cfg, a file of xm, libvirt's domain XML, Proxmox's .conf, a .vmx, an .ovf or an .ova:
 	*domus-formats*(7) describes them and their options. *--dry-run* prints the definition, changes nothing, and needs no agent.
@@ -404,7 +404,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	Forgets what has failed before: a guest that is *held* is tried anew, others may come back to a node where they had failed.
 	A guest that waits because its disks lie on a lost node is tried on the other nodes: say this once you have restored the disks there.
 
-*guest create* _FILE_ [*--on* _NODE_] [*--force*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
+*guest create* _FILE_ [*--on* _NODE_] [*--force*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--verbose*], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
 	The same as *define* and *start*; as *stop*; as *stop --now*.
 
 # MIGRATION
@@ -576,9 +576,8 @@ DOMUS_SSH='ssh -l root'. If it is empty, or ssh fails, the node is named and the
 
 	A name that ends in .iso, or *--format iso*, gives a raw volume that any number of guests may read and no guest may write. *--format raw* makes an ordinary disk of it.
 
-*image describe* _FILE_ [_POOL_/]_NAME_
-	Prints a specification for *guest define*, from the description in an .ova or .ovf, with that volume as its disk. Its network cards
-	get the bridge br0: change what is otherwise here. Asks no agent.
+*image describe* _FILE_ [_POOL_/]_NAME_ [*--machine* _NAME_] [*--verbose*]
+	Prints the definition that *guest define* reads from an .ova or .ovf, with that volume as its only disk. Needs no agent.
 
 *image export* [_POOL_/]_NAME_ _FILE_ [*--format* _FORMAT_]
 	The other way, while the guest is stopped. The file's name says what it becomes: .qcow2, .vmdk, .vhd, .vhdx, .vdi, else raw, with
@@ -676,8 +675,8 @@ one begins it again, but for what hangs on a file of that node, and for snapshot
 	a list of what differs or has no equivalent, by id. In JSON these are *guests*, *rules*, *commands* and *differences*.
 	_FOLDER_ receives _NAME_.json and *rules*; if one of these files exists, none is written (exit code 4).
 
-	Run it on a node of the old cluster: name, memory, processors, bridges, MACs and disks come from the file that _config_ or _xmfile_
-	names. Without that file the sizes come from the utilization; the list names each size that is a guess. Where the CIB sets
+	Run it on a node of the old cluster: the file that _config_ or _xmfile_ names is read as *guest define*
+	reads it. Without that file the sizes come from the utilization; the list names each size that is a guess. Where the CIB sets
 	nothing, the defaults of Domus hold. A fence parameter that may be a secret is printed as _KEY_=@_FILE_, never with its value.
 
 ```

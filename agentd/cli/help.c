@@ -88,6 +88,8 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_OLD_CLUSTER_IS_OFF] = { "--old-cluster-is-off", NULL, "you have seen that all old hosts are off: start guests, fencing and backups" },
 	[OPT_CONFIGURATION] = { "--configuration", "FILE", "this stored configuration instead of the newest one" },
 	[OPT_FILESYSTEM] = { "--filesystem", "DEVICE", "one file system of the guest, such as /dev/sdb1, instead of its tree" },
+	[OPT_MACHINE] = { "--machine", "NAME", "this one of several machines in an OVF" },
+	[OPT_VERBOSE] = { "--verbose", NULL, "also list the minor settings that are left out" },
 	[OPT_POWER_ON] = { "--power-on", NULL, "switch the node on again once it is proven off" },
 	[OPT_DRY_RUN] = { "--dry-run", NULL, "only say what would be done" },
 };

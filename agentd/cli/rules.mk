@@ -6,7 +6,7 @@ cli.may := base policy hypervisor spec proto outline client backup formats media
 cli.links := qemu
 cli.pkg := jansson libcrypto
 cli.adapters := %
-cli.units := ovf cli_text cli_args cli_manual cli_show cli_follow cli_ledger cli_plan cli_files cli_policy cli_json plans export_file
+cli.units := cli_text cli_args cli_manual cli_show cli_follow cli_ledger cli_plan cli_files cli_policy cli_json plans export_file
 cli.units += events several phrasebook
 test_events.may := arena
 

@@ -14,19 +14,35 @@
 const char *const device_lists[DEVICE_KIND_MAX] = { "disks", "cdroms", "nics" };
 const char *const device_words[DEVICE_KIND_MAX] = { "disk", "cdrom", "net" };
 
-void draft_note(struct draft *d, const struct item *at, const char *fmt, ...)
+static json_t *add_note(struct draft *d, const struct item *at, const char *fmt, va_list ap)
 {
 	json_t *note = json_pack("{s:i}", "line", at ? at->line : 0);
 	char text[2 * ERR_TEXT_MAX];
 	struct err cut;
-	va_list ap;
 
-	va_start(ap, fmt);
 	vsnprintf(text, sizeof(text), fmt, ap);
-	va_end(ap);
 	err_set(&cut, 0, "%s", text);
 	keys_put(note, "text", cut.text);
 	json_array_append_new(d->notes, note);
+	return note;
+}
+
+void draft_note(struct draft *d, const struct item *at, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	add_note(d, at, fmt, ap);
+	va_end(ap);
+}
+
+void draft_warn(struct draft *d, const struct item *at, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	json_object_set_new(add_note(d, at, fmt, ap), "warning", json_true());
+	va_end(ap);
 }
 
 void draft_fail(struct draft *d, const struct item *at, const char *fmt, ...)
@@ -69,6 +85,9 @@ static void set(struct draft *d, struct item *at, json_t *keys, const char *key,
 		json_object_set_new(d->lines, key, json_integer(at ? at->line : 0));
 	} else if (item_fits(key, "memory_mib|vcpus|vlan")) {
 		draft_fail(d, at, "%s", err.text);
+	} else if (!strcmp(key, "mac")) {
+		draft_warn(d, at, "the NIC gets a new MAC address, and so a new lease: %s",
+			   err.text);
 	} else {
 		draft_note(d, at, "a value is left out: %s", err.text);
 	}
@@ -86,6 +105,16 @@ static void tidy_uuid(const char *text, struct buf *out)
 	}
 }
 
+/* VirtualBox and Hyper-V write no colons. */
+static void tidy_mac(const char *text, struct buf *out)
+{
+	bool plain = strlen(text) == 12 && !strpbrk(text, ":-");
+
+	for (size_t i = 0; text[i]; i++)
+		buf_printf(out, "%s%c", plain && i && i % 2 == 0 ? ":" : "",
+			   text[i] == '-' ? ':' : text[i]);
+}
+
 void draft_set(struct draft *d, struct item *at, json_t *keys, const char *key, const char *value)
 {
 	const struct spec_type *type = pair_key(key)->type;
@@ -93,6 +122,8 @@ void draft_set(struct draft *d, struct item *at, json_t *keys, const char *key, 
 
 	if (type == &spec_uuid)
 		tidy_uuid(value, &text);
+	else if (type == &spec_mac)
+		tidy_mac(value, &text);
 	else
 		for (const char *p = value; *p; p++)
 			buf_char(&text,
@@ -127,7 +158,8 @@ struct device *draft_device(struct draft *d, struct item *at, enum device_kind k
 {
 	struct device *device = mem_new(struct device);
 
-	*device = (struct device){ kind, at, address, 0, json_object(), json_object() };
+	*device = (struct device){ kind, at, address, .keys = json_object(),
+				   .source = json_object() };
 	item_take(at, "");
 	vec_push(&d->devices, device);
 	return device;
@@ -164,9 +196,65 @@ struct device *draft_nic(struct draft *d, struct item *at, const char *name, con
 	}
 	keys_put(nic->keys, "bridge", wished ?: bridge);
 	if (!wished && strcmp(name, bridge))
-		draft_note(d, at, "the card%s%s gets the bridge %s; --bridge names another",
-			   *name ? " on " : "", name, bridge);
+		draft_warn(d, at, "the NIC%s%s gets bridge %s, which may be another network%s",
+			   *name ? " on " : "", name, bridge,
+			   d->wishes->has_options ? "; --bridge names another" : "");
 	return nic;
+}
+
+void draft_check_model(struct draft *d, struct device *nic, struct item *model)
+{
+	if (model && !model->used && *item_take(model, ""))
+		draft_warn(d, model,
+			   "the NIC is %s instead of %s: the guest needs that driver, and may "
+			   "rename the interface",
+			   *keys_text(nic->keys, "model") ? keys_text(nic->keys, "model")
+							  : "virtio",
+			   item_peek(model, ""));
+}
+
+void draft_warn_scsi(struct draft *d, struct item *at)
+{
+	draft_warn(d, at,
+		   "the SCSI controller becomes virtio-scsi: the guest needs its driver to find "
+		   "the disk");
+}
+
+void draft_on_server(struct device *drive, const char *protocol, const char *resource)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+
+	if (item_fits(protocol, "drbd"))
+		buf_printf(&text,
+			   "the disk is the DRBD resource %s: name its device instead, such as "
+			   "/dev/drbd/by-res/%s/0",
+			   resource, resource);
+	else if (item_fits(protocol, "iscsi|nbd"))
+		buf_printf(&text,
+			   "the disk is on an %s: run `domus pool create POOL --%s ...` and `domus "
+			   "volume adopt`, then "
+			   "name that volume in the output of --dry-run, and define the guest from "
+			   "that",
+			   item_fits(protocol, "nbd") ? "NBD server" : "iSCSI target",
+			   item_fits(protocol, "nbd") ? "nbd" : "iscsi");
+	else
+		buf_printf(&text,
+			   "the disk is on a server (%s): copy it to a file with `qemu-img "
+			   "convert`, and name that file",
+			   protocol);
+	keys_put(drive->source, "obstacle", text.data);
+}
+
+struct device *draft_first_disk(const struct draft *d, const char *const *buses)
+{
+	struct device **p, *first = NULL;
+
+	for (; *buses && !first; buses++)
+		vec_each(p, &d->devices)
+			if ((*p)->kind == DEVICE_DISK && item_fits((*p)->address, *buses) &&
+			    (!first || strverscmp((*p)->address, first->address) < 0))
+				first = *p;
+	return first;
 }
 
 void draft_boot(struct draft *d, enum device_kind kind)

@@ -14,6 +14,7 @@ struct device {
 	enum device_kind kind;
 	struct item *item;
 	const char *address; /* the file's name for its place: disks of one bus are sorted by it */
+	int place;           /* from 1, if the format counts places across buses; they sort too */
 	int boot;            /* its rank in the boot order, from 1; 0: none */
 	json_t *keys;
 	json_t *source; /* of a drive: see foreign_read */
@@ -24,7 +25,8 @@ struct draft {
 	json_t *keys, *notes;
 	json_t *lines; /* from which each of @keys comes */
 	VEC(struct device *) devices;
-	struct err err; /* the first failure; a reader may go on after it */
+	struct device *boot_disk; /* what "disk" in the boot order means; NULL: the first one */
+	struct err err;           /* the first failure; a reader may go on after it */
 };
 
 struct format {
@@ -72,6 +74,9 @@ const struct spec_key *pair_key(const char *name);
 /* draft.c. @at gives the line, and may be NULL. */
 void draft_note(struct draft *d, const struct item *at, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
+/* The guest will see something else than before. The text says what follows from that. */
+void draft_warn(struct draft *d, const struct item *at, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
 void draft_fail(struct draft *d, const struct item *at, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 /* Marks @at, and sets the key, or notes why it cannot have that value. A flag is "true" or "false". */
@@ -84,6 +89,14 @@ struct device *draft_device(struct draft *d, struct item *at, enum device_kind k
 			    const char *address);
 /* A card on the network @name. @bridge is the host's bridge for it, or "" if that is not known. */
 struct device *draft_nic(struct draft *d, struct item *at, const char *name, const char *bridge);
+/* Warns if the file names a @model that was not understood. */
+void draft_check_model(struct draft *d, struct device *nic, struct item *model);
+/* Warns that the disk's controller becomes virtio-scsi. */
+void draft_warn_scsi(struct draft *d, struct item *at);
+/* The drive is on a server that speaks @protocol; @resource is DRBD's name for it. */
+void draft_on_server(struct device *drive, const char *protocol, const char *resource);
+/* The disk with the lowest address on the first of @buses that has one, or NULL. Patterns; NULL ends them. */
+struct device *draft_first_disk(const struct draft *d, const char *const *buses);
 /* Appends a kind to the boot order; the same for Xen's and Proxmox's letters, such as "cdn". */
 void draft_boot(struct draft *d, enum device_kind kind);
 void draft_boot_letters(struct draft *d, struct item *at);
@@ -107,6 +120,8 @@ void keys_put(json_t *keys, const char *key, const char *text);
 int write_count(const json_t *guest, size_t end, const char *buses);
 /* The rank of a device in the boot order, from 1; 0: it has none. */
 int write_rank(const json_t *guest, enum device_kind kind, size_t index);
+/* The index of the disk that boots first. */
+size_t write_boot_disk(const json_t *guest);
 /* Whether the boot order names a single device. */
 bool write_boots_by_device(const json_t *guest);
 /* The kinds of the boot order, in the format's @words. Nothing is put if there is no order. */
@@ -115,5 +130,9 @@ void write_boot(const json_t *guest, const char *const words[DEVICE_KIND_MAX], c
 
 /* xl_disk.c: makes the children target, format, vdev, access and so on of a disk's text. */
 void xl_disk_split(struct item *disk);
+/* Gives a disk of Xen its place and bus by its address. @ide: the emulated bus, or NULL without HVM. */
+void xl_disk_attach(struct draft *d, struct device *disk, const char *ide);
+#define XL_NEEDS_LOADER \
+	"the guest boots by its firmware now: its disk needs a boot loader such as GRUB"
 
 #endif

@@ -13,6 +13,7 @@
 
 #define ITEM_DEPTH_MAX 32
 #define ITEM_COUNT_MAX 10000
+#define ITEM_TOO_MANY  "the file has more than 10,000 values, or nests them deeper than 32"
 
 struct item {
 	char *name; /* "@x" is an attribute in XML; "" is an element of a list */

@@ -45,7 +45,6 @@ static const struct pair other_spellings[] = {
 	WORDS("os/@firmware", "firmware", "bios=bios"),
 	WORDS("os/loader/@type", "firmware", "pflash=uefi"),
 	WORDS("os/loader", "firmware", "*ovmf*=uefi"),
-	WORDS("os/loader/@secure", "secure_boot", ONE_ZERO),
 	{ 0 },
 };
 
@@ -96,6 +95,40 @@ static void read_cpu(struct draft *d, struct item *cpu)
 	draft_set(d, cpu, d->keys, "cpu", text.data);
 }
 
+/*
+ * secure='yes' only says that the firmware can check signatures. It does so if its variables hold
+ * keys, as those of the firmware that libvirt chooses do, and those with these names.
+ */
+static void read_secure_boot(struct draft *d, struct item *os)
+{
+	static const char with_keys[] = "*[._-]@(ms|snakeoil)[._-]*|*VARS*secboot*";
+	struct item *secure = item_find(os, "loader/@secure");
+	const char *template = item_peek(os, "nvram/@template"), *loader = item_peek(os, "loader");
+
+	if (!item_is(secure, "", "yes"))
+		item_is(secure, "", "no");
+	else if (*template ? item_fits(basename(template), with_keys)
+			   : !*loader || item_fits(basename(loader), with_keys))
+		draft_set(d, secure, d->keys, "secure_boot", "true");
+	else if (!*template && !item_find(os, "firmware"))
+		draft_warn(d, secure,
+			   "Secure Boot is off, since the file does not show that the firmware has "
+			   "keys; secure_boot=true turns it on");
+}
+
+/* A running guest of Xen names the temporary files that its boot loader has copied out. */
+static void read_boot_loader(struct draft *d, struct item *loader)
+{
+	static const char *const keys[] = { "kernel", "initrd", "cmdline" };
+
+	if (!loader)
+		return;
+	item_take(loader, "");
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
+		json_object_del(d->keys, keys[i]);
+	draft_warn(d, loader, XL_NEEDS_LOADER);
+}
+
 static void read_os(struct draft *d, struct item *os)
 {
 	static const char *const words[DEVICE_KIND_MAX] = { "hd", "cdrom", "network" };
@@ -107,13 +140,14 @@ static void read_os(struct draft *d, struct item *os)
 	if (item_is(type, "", "exe"))
 		draft_fail(d, type, "the file describes a container, not a virtual machine");
 	if (!item_is(type, "", "|hvm"))
-		draft_note(d, type,
+		draft_warn(d, type,
 			   "the guest of type %s must boot without Xen now, and know virtio",
 			   item_take(type, ""));
 	for (ITEM_EACH(boot, os, "boot"))
 		for (enum device_kind kind = 0; kind < DEVICE_KIND_MAX; kind++)
 			if (item_is(boot, "@dev", words[kind]))
 				draft_boot(d, kind);
+	read_secure_boot(d, os);
 	/* The firmware checks signatures only if it can and has keys, so each "no" wins. */
 	for (int off = 0; off <= 1; off++)
 		for (ITEM_EACH(feature, item_find(os, "firmware"), "feature"))
@@ -130,7 +164,38 @@ static void read_rank(struct draft *d, struct device *device)
 	device->boot = rank < INT_MAX ? (int)rank : INT_MAX;
 }
 
-static void read_disk(struct draft *d, struct item *it)
+static bool has_virtio_scsi(struct item *devices)
+{
+	for (ITEM_EACH(it, devices, "controller"))
+		if (item_fits(item_peek(it, "@type"), "scsi") &&
+		    item_fits(item_peek(it, "@model"), "virtio*"))
+			return true;
+	return false;
+}
+
+static void read_bus(struct draft *d, struct item *domain, struct device *disk)
+{
+	struct item *it = disk->item, *bus = item_find(it, "target/@bus");
+	bool hvm = item_fits(item_peek(domain, "os/type"), "hvm");
+
+	if (item_fits(item_peek(domain, "@type"), "xen") &&
+	    item_fits(disk->address, "@(hd|sd|xvd)*") && item_is(bus, "", "|xen|ide|scsi")) {
+		json_object_del(disk->keys, "bus");
+		xl_disk_attach(d, disk, hvm ? "ide" : NULL);
+		return;
+	}
+	if (!bus && item_fits(disk->address, "[hs]d*"))
+		keys_put(disk->keys, "bus", *disk->address == 'h' ? "ide" : "scsi");
+	if (bus && !bus->used)
+		draft_warn(d, bus,
+			   "the disk is on virtio instead of %s: the guest needs that driver to "
+			   "find it",
+			   item_take(bus, ""));
+	if (keys_are(disk->keys, "bus", "scsi") && !has_virtio_scsi(it->parent))
+		draft_warn_scsi(d, it);
+}
+
+static void read_disk(struct draft *d, struct item *domain, struct item *it)
 {
 	bool cdrom = item_is(it, "@device", "cdrom");
 	struct device *drive = draft_device(d, it, cdrom ? DEVICE_CDROM : DEVICE_DISK,
@@ -144,6 +209,8 @@ static void read_disk(struct draft *d, struct item *it)
 	keys_put(drive->source, "pool", item_take(it, "source/@pool"));
 	keys_put(drive->source, "volume", item_take(it, "source/@volume"));
 	keys_put(drive->source, "format", item_take(it, "driver/@type"));
+	if (item_is(it, "@type", "network"))
+		draft_on_server(drive, item_take(it, "source/@protocol"), "");
 	if (item_find(it, "readonly"))
 		draft_set(d, item_find(it, "readonly"), drive->keys, "readonly", "true");
 	read_rank(d, drive);
@@ -151,10 +218,9 @@ static void read_disk(struct draft *d, struct item *it)
 		item_is(it, "target/@bus", "ide|sata");
 		return;
 	}
-	if (!item_find(it, "target/@bus") && item_fits(drive->address, "[hs]d*"))
-		keys_put(drive->keys, "bus", *drive->address == 'h' ? "ide" : "scsi");
 	draft_set(d, it, drive->keys, "discard", "false");
 	pairs_read(d, libvirt_disk_pairs, it, drive->keys);
+	read_bus(d, domain, drive);
 }
 
 static void read_nic(struct draft *d, struct item *it, bool emulated)
@@ -170,6 +236,7 @@ static void read_nic(struct draft *d, struct item *it, bool emulated)
 	if (emulated)
 		keys_put(nic->keys, "model", "rtl8139");
 	pairs_read(d, libvirt_nic_pairs, it, nic->keys);
+	draft_check_model(d, nic, item_find(it, "model/@type"));
 	if (tag && !tag->next && item_is(it, "vlan/@trunk", "|no") && !item_is(tag, "@id", "0"))
 		draft_number(d, tag, nic->keys, "vlan", draft_value(d, item_find(tag, "@id"), 0));
 	if (!strcmp(item_peek(it, "bandwidth/inbound/@average"),
@@ -213,7 +280,7 @@ static void read_small_devices(struct draft *d, struct item *devices)
 }
 
 /* What each guest of Domus has anyway. */
-static void take_usual(struct draft *d, struct item *domain, struct item *devices)
+static void take_usual(struct item *domain, struct item *devices)
 {
 	/* The element, a path and a value by which it is known, and two more that say nothing new. */
 	static const char *const usual[][7] = {
@@ -232,12 +299,6 @@ static void take_usual(struct draft *d, struct item *domain, struct item *device
 				item_is(it, usual[i][3], usual[i][4]);
 				item_is(it, usual[i][5], usual[i][6]);
 			}
-	for (ITEM_EACH(it, devices, "controller"))
-		if (item_fits(item_peek(it, "@type"), "scsi") &&
-		    !item_fits(item_peek(it, "@model"), "virtio*"))
-			draft_note(d, it,
-				   "the SCSI controller becomes virtio-scsi: the guest needs its "
-				   "driver");
 }
 
 static void read_libvirt(struct draft *d, struct item *root)
@@ -248,16 +309,18 @@ static void read_libvirt(struct draft *d, struct item *root)
 		draft_fail(d, root->first,
 			   "<%s> is neither libvirt's <domain> nor OVF's <Envelope>",
 			   root->first->name);
+	draft_set(d, NULL, d->keys, "machine", "pc");
 	pairs_read(d, libvirt_guest_pairs, domain, d->keys);
 	pairs_read(d, other_spellings, domain, d->keys);
 	read_os(d, item_find(domain, "os"));
+	read_boot_loader(d, item_find(domain, "bootloader"));
 	read_sizes(d, domain);
 	read_cpu(d, item_find(domain, "cpu"));
 	read_small_devices(d, devices);
-	take_usual(d, domain, devices);
+	take_usual(domain, devices);
 	for (ITEM_EACH(it, devices, "disk"))
 		if (strcmp(item_peek(it, "@device"), "floppy"))
-			read_disk(d, it);
+			read_disk(d, domain, it);
 	for (ITEM_EACH(it, devices, "interface"))
 		read_nic(d, it, !strcmp(item_peek(domain, "os/type"), "hvm"));
 }

@@ -4,6 +4,8 @@
 
 #include "spec/spec.h"
 
+#include <stdlib.h>
+
 #define DEFAULT_MIB 512
 #define DIGITS      "0123456789"
 
@@ -73,18 +75,31 @@ static void usual_path(const char *storage, const char *volume, struct buf *out)
 			   volume);
 }
 
-static void read_source(const char *file, json_t *source)
+/* A linked clone's volume begins with its base: "100/base-100-disk-0.qcow2/101/vm-101-disk-0.qcow2". */
+static const char *without_base(const char *volume)
+{
+	if (!item_fits(volume, "?(+([0-9])/)base-*/*"))
+		return volume;
+	return strchr(strcasestr(volume, "base-"), '/') + 1;
+}
+
+static void read_source(struct draft *d, struct device *drive, const char *file)
 {
 	_cleanup_(mem_freep) char *storage = mem_strndup(file, strcspn(file, ":"));
 	_cleanup_(buf_free) struct buf path = { 0 };
 	const char *colon = *file == '/' ? NULL : strchr(file, ':');
+	const char *volume = colon ? without_base(colon + 1) : NULL;
 
-	if (colon) {
-		usual_path(storage, colon + 1, &path);
-		keys_put(source, "pool", storage);
-		keys_put(source, "volume", basename(colon + 1));
+	if (volume) {
+		usual_path(storage, volume, &path);
+		keys_put(drive->source, "pool", storage);
+		keys_put(drive->source, "volume", basename(volume));
 	}
-	keys_put(source, "path", colon ? path.data : file);
+	if (volume && volume != colon + 1 && strchr(volume, '/'))
+		draft_note(d, drive->item,
+			   "the disk is a linked clone, and needs its base: make one file of both "
+			   "with `qemu-img convert`");
+	keys_put(drive->source, "path", volume ? path.data : file);
 }
 
 static void read_drive(struct draft *d, struct item *it)
@@ -102,10 +117,10 @@ static void read_drive(struct draft *d, struct item *it)
 			     item_is(it, "media", "cdrom") || made_up ? DEVICE_CDROM : DEVICE_DISK,
 			     it->name);
 	if (made_up)
-		draft_note(d, it, "the drive is empty: %s is a medium that Proxmox provides",
+		draft_warn(d, it, "the drive is empty: %s is a medium that Proxmox provides",
 			   item_take(file, ""));
 	else if (!item_is(file, "", "none"))
-		read_source(item_take(file, ""), drive->source);
+		read_source(d, drive, item_take(file, ""));
 	keys_put(drive->source, "format", item_take(it, "format"));
 	if (drive->kind == DEVICE_CDROM)
 		return;
@@ -114,8 +129,7 @@ static void read_drive(struct draft *d, struct item *it)
 	item_is(it, "ro", "0");
 	pairs_read(d, disk_pairs, it, drive->keys);
 	if (!strcmp(bus, "scsi") && !item_is(it->parent, "scsihw", "virtio-scsi-*"))
-		draft_note(d, it,
-			   "the SCSI controller becomes virtio-scsi: the guest needs its driver");
+		draft_warn_scsi(d, it);
 }
 
 static void read_nic(struct draft *d, struct item *it)
@@ -133,7 +147,9 @@ static void read_nic(struct draft *d, struct item *it)
 	bridge = item_take(it, "bridge");
 	nic = draft_nic(d, it, bridge, bridge);
 	keys_put(nic->keys, "model", "e1000");
+	nic->place = (int)strtol(it->name + strlen("net"), NULL, 10) + 1;
 	pairs_read(d, nic_pairs, it, nic->keys);
+	draft_check_model(d, nic, item_find(it, "model"));
 }
 
 static struct device *device_named(const struct draft *d, const char *name)
@@ -153,7 +169,10 @@ static void read_old_boot(struct draft *d, struct item *root)
 	const char *letters =
 		item_find(root, "boot/legacy") ? item_peek(root, "boot/legacy") : "cdn";
 
-	draft_boot_letters(d, item_find(root, "boot/legacy"));
+	draft_boot_letters(d, item_find(root, "boot/legacy")
+				      ?: item_put(root, "boot/legacy", "%s", letters));
+	d->boot_disk =
+		draft_first_disk(d, (const char *[]){ "ide*", "scsi*", "virtio*", "sata*", NULL });
 	if (!disk)
 		return;
 	item_take(root, "bootdisk");
@@ -297,6 +316,8 @@ static void write_proxmox(const json_t *guest, struct item *root)
 
 	pairs_write(guest_pairs, guest, root);
 	pairs_write(only_written, guest, root);
+	for (char *p = item_find(root, "name")->value.data; (p = strchr(p, '_'));)
+		*p = '-'; /* the name has to be one for DNS */
 	item_put(root, "tablet", "%d", keys_flag(guest, "tablet"));
 	item_put(root, "scsihw", "virtio-scsi-pci");
 	if (*cpu)

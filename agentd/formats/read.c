@@ -12,6 +12,11 @@
 #define SECRET_NAME \
 	"*pass*|*pwd*|*secret*|*key?(s|safe)|*token*|*cookie*|*guestinfo*|*encryption*|*value"
 
+/* Devices that a guest would miss. */
+#define HOST_DEVICES \
+	"hostdev|filesystem|hostpci+([0-9])|pci|usb+([0-9])|usbdev|virtiofs+([0-9])|p9|" \
+	"pciPassthru+([0-9])"
+
 static void add_label(const struct item *it, struct buf *out)
 {
 	if (*it->name && !item_fits(it->name, "domain|devices|Envelope|VirtualSystem|*Section"))
@@ -44,6 +49,11 @@ static void note_unused(struct draft *d, struct item *it, bool minor)
 	_cleanup_(buf_free) struct buf what = { 0 };
 
 	describe(it, &what);
+	if (item_fits(it->name, HOST_DEVICES)) {
+		draft_warn(d, it, "%s is left out: the guest loses this device of the host",
+			   buf_cstr(&what));
+		return;
+	}
 	draft_note(d, it, "%s%s", buf_cstr(&what), minor ? "" : " is left out");
 	if (minor)
 		json_object_set_new(json_array_get(d->notes, json_array_size(d->notes) - 1),
@@ -124,9 +134,13 @@ int foreign_read(const struct format *format, const struct buf *text,
 		return err_set(ret_err, -EINVAL, "the file is no text: it holds a zero byte");
 	if (format->parse(buf_cstr(text), root, ret_err) < 0)
 		return -EINVAL;
+	if (wishes->machine && format != &format_ovf)
+		return err_set(ret_err, -EINVAL, "--machine is for OVF, and this file is %s",
+			       format->name);
 	format->read(&d, root);
 	if (d.devices.n > DEVICES_MAX)
-		draft_fail(&d, d.devices.v[DEVICES_MAX]->item, "the file has too many devices");
+		draft_fail(&d, d.devices.v[DEVICES_MAX]->item, "the file has more than %d devices",
+			   DEVICES_MAX);
 	if (!d.err.code)
 		sources = draft_settle(&d);
 	if (!d.err.code)

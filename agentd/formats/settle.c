@@ -46,9 +46,9 @@ static void settle_name(struct draft *d)
 	if (!name.len)
 		add_stem(d->wishes->file ?: "", &name);
 	if (!name.len)
-		draft_fail(d, NULL, "the file gives the guest no name: say --name NAME");
-	draft_note(d, LINE_OF(d, "name"), "the guest is called %s; --name gives another name",
-		   buf_cstr(&name));
+		draft_fail(d, NULL, "the file gives the guest no name; add --name NAME");
+	draft_note(d, LINE_OF(d, "name"), "the guest is called %s%s", buf_cstr(&name),
+		   d->wishes->has_options ? "; --name gives another name" : "");
 	keys_put(d->keys, "name", buf_cstr(&name));
 }
 
@@ -64,6 +64,14 @@ static void settle_limit(struct draft *d, const char *key, const char *limit)
 		json_object_del(d->keys, limit);
 	else if (keys_number(d->keys, limit) < keys_number(d->keys, key))
 		drop_key(d, limit, "the guest starts with more");
+}
+
+static void change_machine(struct draft *d)
+{
+	json_object_del(d->keys, "machine");
+	draft_warn(d, LINE_OF(d, "secure_boot"),
+		   "Secure Boot needs the machine q35 instead of pc: the guest may rename its "
+		   "interfaces");
 }
 
 static void settle_keys(struct draft *d)
@@ -86,29 +94,38 @@ static void settle_keys(struct draft *d)
 	if (keys_flag(d->keys, "secure_boot") && !keys_are(d->keys, "firmware", "uefi"))
 		drop_key(d, "secure_boot", "the guest has no UEFI");
 	if (keys_flag(d->keys, "secure_boot") && keys_are(d->keys, "machine", "pc"))
-		drop_key(d, "machine", "Secure Boot needs the machine q35");
+		change_machine(d);
 	if (keys_flag(d->keys, "tpm"))
-		draft_note(d, LINE_OF(d, "tpm"),
+		draft_warn(d, LINE_OF(d, "tpm"),
 			   "the old TPM's keys are not taken over: keep the recovery key of an "
 			   "encrypted disk at hand");
 	if (keys_are(d->keys, "firmware", "uefi"))
-		draft_note(d, LINE_OF(d, "firmware"),
+		draft_warn(d, LINE_OF(d, "firmware"),
 			   "the old UEFI variables are not taken over: the disk must boot by "
 			   "EFI/BOOT/BOOTX64.EFI");
 }
 
-/* A file may list hdb before hda. */
-static void sort_disks(struct draft *d)
+static bool comes_before(const struct device *b, const struct device *a)
+{
+	if (a->kind != b->kind)
+		return false;
+	if (a->place && b->place && a->place != b->place)
+		return b->place < a->place;
+	return a->kind == DEVICE_DISK &&
+	       !strcmp(keys_text(a->keys, "bus"), keys_text(b->keys, "bus")) &&
+	       strverscmp(b->address, a->address) < 0;
+}
+
+/* A file may list hdb before hda, and net10 before net2. */
+static void sort_devices(struct draft *d)
 {
 	struct device **a, **b;
 
 	vec_each(a, &d->devices)
-		for (b = a + 1; (*a)->kind == DEVICE_DISK && b < d->devices.v + d->devices.n; b++) {
+		for (b = a + 1; b < d->devices.v + d->devices.n; b++) {
 			struct device *first = *a;
 
-			if ((*b)->kind != DEVICE_DISK ||
-			    strcmp(keys_text(first->keys, "bus"), keys_text((*b)->keys, "bus")) ||
-			    strverscmp(first->address, (*b)->address) <= 0)
+			if (!comes_before(*b, first))
 				continue;
 			*a = *b;
 			*b = first;
@@ -117,8 +134,10 @@ static void sort_disks(struct draft *d)
 
 static void move_disk(struct draft *d, struct device *disk, const char *bus, const char *why)
 {
-	draft_note(d, disk->item, "the disk is on %s instead of %s: %s", bus,
-		   keys_text(disk->keys, "bus"), why);
+	draft_warn(
+		d, disk->item,
+		"the disk is on %s instead of %s, since %s: the guest needs that driver to find it",
+		bus, keys_text(disk->keys, "bus"), why);
 	keys_put(disk->keys, "bus", bus);
 }
 
@@ -154,8 +173,9 @@ static void settle_macs(struct draft *d)
 			if (!strcasecmp(keys_text((*nic)->keys, "mac"),
 					keys_text((*earlier)->keys, "mac")) &&
 			    json_object_del((*nic)->keys, "mac") == 0)
-				draft_note(d, (*nic)->item,
-					   "\"mac\" is left out: the card of line %d has it too",
+				draft_warn(d, (*nic)->item,
+					   "the NIC gets a new MAC address: the NIC of line %d has "
+					   "the same one",
 					   (*earlier)->item->line);
 }
 
@@ -197,7 +217,7 @@ static bool list_device(struct draft *d, struct device *device)
 	if (index == most[device->kind]) {
 		if (device->kind == DEVICE_DISK)
 			draft_fail(d, device->item, "a guest has at most %zu disks", index);
-		draft_note(d, device->item, "the device is left out: a guest has at most %zu %s",
+		draft_warn(d, device->item, "the device is left out: a guest has at most %zu %s",
 			   index, key);
 		device->boot = 0;
 		return false;
@@ -222,6 +242,19 @@ static struct device *next_to_boot(const struct draft *d)
 	return next;
 }
 
+static void name_boot_disk(struct draft *d)
+{
+	long long index = d->boot_disk ? keys_number(d->boot_disk->source, "index") : 0;
+	json_t *word;
+
+	if (index && !json_object_get(d->keys, "boot"))
+		json_object_set_new(d->keys, "boot", json_pack("[s, s]", "disk", "cdrom"));
+	for (KEYS_EACH(i, word, d->keys, "boot"))
+		if (index && !strcmp(json_string_value(word), "disk"))
+			json_array_set_new(json_object_get(d->keys, "boot"), i,
+					   json_sprintf("disk%lld", index));
+}
+
 static void settle_boot(struct draft *d)
 {
 	json_auto_t *order = json_array();
@@ -235,6 +268,8 @@ static void settle_boot(struct draft *d)
 							   keys_number(next->source, "index")));
 	if (json_array_size(order))
 		json_object_set(d->keys, "boot", order);
+	else
+		name_boot_disk(d);
 }
 
 json_t *draft_settle(struct draft *d)
@@ -245,7 +280,7 @@ json_t *draft_settle(struct draft *d)
 
 	settle_name(d);
 	settle_keys(d);
-	sort_disks(d);
+	sort_devices(d);
 	settle_buses(d);
 	settle_macs(d);
 	vec_each(p, &d->devices)

@@ -21,7 +21,8 @@ static int read_lines(const char *text, line_fn *read_line, struct item *root, s
 
 		if (wrong || line > ITEM_COUNT_MAX)
 			return syntax_error(line, text + (one - copy),
-					    wrong ?: "the file has too many lines", ret_err);
+					    wrong ?: "the file has more than 10,000 lines",
+					    ret_err);
 	}
 	return 0;
 }

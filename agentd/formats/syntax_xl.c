@@ -69,10 +69,21 @@ static char read_escape(struct parser *p)
 	return (char)code;
 }
 
+/* The length of u, b or r before a text in quotes. */
+static size_t prefix_of(const char *at)
+{
+	size_t len = strspn(at, "ubr");
+
+	return len <= 2 && (at[len] == '"' || at[len] == '\'') ? len : 0;
+}
+
 static int read_string(struct parser *p, struct buf *out)
 {
-	char quote[4] = { *p->at, *p->at, *p->at };
+	bool raw = memchr(p->at, 'r', prefix_of(p->at));
+	char quote[4] = "";
 
+	p->at += prefix_of(p->at);
+	memset(quote, *p->at, 3);
 	if (!eat(p, quote)) {
 		quote[1] = '\0';
 		p->at++;
@@ -80,7 +91,7 @@ static int read_string(struct parser *p, struct buf *out)
 	while (!eat(p, quote)) {
 		if (!*p->at || *p->at == '\n')
 			return fail(p, "a text lacks its closing quote");
-		buf_char(out, eat(p, "\\") ? read_escape(p) : *p->at++);
+		buf_char(out, !raw && eat(p, "\\") ? read_escape(p) : *p->at++);
 	}
 	return 0;
 }
@@ -105,10 +116,10 @@ static int read_list(struct parser *p, struct item *list, int depth)
 static int read_value(struct parser *p, struct item *it, int depth)
 {
 	if (depth > ITEM_DEPTH_MAX || ++p->count > ITEM_COUNT_MAX)
-		return fail(p, "the file has too many values, or nests them too deeply");
+		return fail(p, ITEM_TOO_MANY);
 	if (eat(p, "["))
 		return read_list(p, it, depth);
-	if (*p->at == '"' || *p->at == '\'')
+	if (*p->at == '"' || *p->at == '\'' || prefix_of(p->at))
 		return read_string(p, &it->value);
 	if (eat(p, "-"))
 		buf_char(&it->value, '-');

@@ -41,7 +41,7 @@ static void on_start(void *ctx, const char *name, const char **attributes)
 			item_add(p->open, marked.data, attributes[1], p->open->line);
 	}
 	if (++p->depth > ITEM_DEPTH_MAX || ++p->count > ITEM_COUNT_MAX)
-		refuse(p, "the file has too many elements, or nests them too deeply");
+		refuse(p, ITEM_TOO_MANY);
 }
 
 static void on_end(void *ctx, const char *name)

@@ -56,10 +56,9 @@ static void read_drive(struct draft *d, struct item *it)
 		keys_put(drive->keys, "cache", "writethrough");
 	keys_put(drive->keys, "bus", item_fits(it->name, "ide*") ? "ide" : "sata");
 	if (item_fits(it->name, "scsi*|nvme*"))
-		draft_note(
-			d, it,
-			"%s becomes a SATA disk; virtio is faster once the guest has its drivers",
-			it->name);
+		draft_warn(d, it,
+			   "%s becomes a SATA disk: the guest needs its AHCI driver to find it",
+			   it->name);
 }
 
 static void read_nic(struct draft *d, struct item *it)
@@ -75,6 +74,7 @@ static void read_nic(struct draft *d, struct item *it)
 	item_is(it, "connectionType", "bridged");
 	keys_put(nic->keys, "model", "e1000");
 	pairs_read(d, nic_pairs, it, nic->keys);
+	draft_check_model(d, nic, item_find(it, "virtualDev"));
 	if (mac)
 		draft_set(d, mac, nic->keys, "mac", item_peek(mac, ""));
 }
@@ -86,6 +86,15 @@ static void read_boot(struct draft *d, struct item *order)
 		for (enum device_kind kind = 0; kind < DEVICE_KIND_MAX; kind++)
 			if (item_is(it, "", boot_words[kind]))
 				draft_boot(d, kind);
+}
+
+static void read_boot_disk(struct draft *d, struct item *order)
+{
+	_cleanup_(mem_freep) char *named = mem_strndup(
+		item_take(order, ""), strspn(item_peek(order, ""), "acdeimnstv0123456789:"));
+
+	d->boot_disk = draft_first_disk(
+		d, (const char *[]){ named, "ide*", "scsi*", "sata*", "nvme*", NULL });
 }
 
 static bool is_present(struct item *it)
@@ -136,6 +145,7 @@ static void read_vmx(struct draft *d, struct item *root)
 		if (is_present(it))
 			read_drive(d, it);
 	read_nics(d, root);
+	read_boot_disk(d, item_find(root, "bios/hddOrder"));
 }
 
 static struct item *add_present(struct item *root, const char *fmt, int a, int b)
@@ -160,9 +170,12 @@ static void write_drives(const json_t *guest, struct item *root)
 
 	for (KEYS_EACH(i, drive, guest, "disks")) {
 		bool ide = keys_are(drive, "bus", "ide");
+		struct item *it =
+			add_drive(root, ide, write_count(guest, i, ide ? "ide" : "!(ide)"));
 
-		item_put(add_drive(root, ide, write_count(guest, i, ide ? "ide" : "!(ide)")),
-			 "fileName", "%s", keys_text(drive, "path"));
+		item_put(it, "fileName", "%s", keys_text(drive, "path"));
+		if (i == write_boot_disk(guest))
+			item_put(root, "bios/hddOrder", "%s", it->name);
 	}
 	for (KEYS_EACH(i, drive, guest, "cdroms")) {
 		struct item *it =

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 /* The other program chooses places by itself, and knows volumes by their paths. */
-#define NOT_COMPARED "slot|port|ports|address|pool|volume|path|format|size|disks|nics|cdroms"
+#define NOT_COMPARED "slot|port|ports|address|pool|volume|path|format|size|disks|nics|cdroms|boot"
 
 int write_count(const json_t *guest, size_t end, const char *buses)
 {
@@ -26,12 +26,25 @@ int write_rank(const json_t *guest, enum device_kind kind, size_t index)
 	const json_t *slot = json_object_get(device, "slot");
 	char names[48];
 
+	if (!json_object_get(guest, "boot"))
+		return index || kind == DEVICE_NIC ? 0 : (int)kind + 1;
 	/* A kind without a number stands for its first device. */
 	snprintf(names, sizeof(names), "%s%s(%lld)", device_words[kind], index ? "@" : "?",
 		 slot ? json_integer_value(slot) : (long long)index);
 	for (KEYS_EACH(i, word, guest, "boot"))
 		if (item_fits(json_string_value(word), names))
 			return (int)i + 1;
+	return 0;
+}
+
+size_t write_boot_disk(const json_t *guest)
+{
+	const json_t *disk;
+
+	for (int rank = 1; rank <= SPEC_BOOT_MAX; rank++)
+		for (KEYS_EACH(i, disk, guest, "disks"))
+			if (write_rank(guest, DEVICE_DISK, i) == rank)
+				return i;
 	return 0;
 }
 
@@ -116,12 +129,30 @@ static void compare(json_t *ours, json_t *theirs, const char *prefix, json_t *lo
 			json_array_append_new(lost, json_sprintf("%s%s", prefix, key));
 }
 
+/* The devices that the guest has, in the order in which they boot. */
+static json_t *boot_devices(const json_t *guest)
+{
+	json_t *list = json_array();
+	const json_t *device;
+
+	for (int rank = 1; rank <= SPEC_BOOT_MAX; rank++)
+		for (enum device_kind kind = 0; kind < DEVICE_KIND_MAX; kind++)
+			for (KEYS_EACH(i, device, guest, device_lists[kind]))
+				if (write_rank(guest, kind, i) == rank)
+					json_array_append_new(
+						list, json_sprintf("%s%zu", device_words[kind], i));
+	return list;
+}
+
 static json_t *losses(json_t *ours, json_t *theirs)
 {
 	json_t *lost = json_array(), *device;
+	json_auto_t *boots = boot_devices(ours), *will_boot = boot_devices(theirs);
 	char prefix[48];
 
 	compare(ours, theirs, "", lost);
+	if (!json_equal(boots, will_boot))
+		json_array_append_new(lost, json_string("boot"));
 	for (int kind = 0; kind < DEVICE_KIND_MAX; kind++)
 		for (KEYS_EACH(i, device, ours, device_lists[kind])) {
 			snprintf(prefix, sizeof(prefix), "%s[%zu].", device_lists[kind], i);

@@ -4,6 +4,8 @@
 
 #include <stdlib.h>
 
+#define SERVERS "iscsi|drbd|nbd|enbd|rbd|gluster|sheepdog"
+
 static const struct pair guest_pairs[] = {
 	SAME("name", "name"),
 	SAME("uuid", "uuid"),
@@ -54,20 +56,16 @@ static struct item *elements(struct item *root, const char *key)
 	return item_first(list, "*");
 }
 
-static void read_bus(struct draft *d, struct item *root, struct device *disk, bool hvm)
+/* A block script, or its name before the target, brings a disk from a server. */
+static void read_server(struct item *it, struct device *drive)
 {
-	const char *vdev = disk->address;
+	const char *script = basename(item_peek(it, "script")), *target = item_peek(it, "target");
+	_cleanup_(mem_freep) char *prefix = mem_strndup(target, strcspn(target, ":"));
 
-	if (hvm && item_fits(vdev, "hd*"))
-		keys_put(disk->keys, "bus", item_is(root, "hdtype", "ahci") ? "sata" : "ide");
-	else if (item_fits(vdev, "sd*"))
-		keys_put(disk->keys, "bus", "scsi");
-	else
-		draft_note(d, disk->item,
-			   "%s becomes a virtio disk, /dev/vd* in Linux: look at fstab and root=",
-			   vdev);
-	if (item_fits(vdev, "*d[a-z]+([0-9])"))
-		draft_note(d, disk->item, "the partition %s becomes a whole disk", vdev);
+	if (item_fits(script, "block-@(" SERVERS ")"))
+		draft_on_server(drive, strchr(basename(item_take(it, "script")), '-') + 1, target);
+	else if (item_fits(prefix, SERVERS) && target[strlen(prefix)])
+		draft_on_server(drive, prefix, target + strlen(prefix) + 1);
 }
 
 static void read_disk(struct draft *d, struct item *root, struct item *it, bool hvm)
@@ -88,8 +86,12 @@ static void read_disk(struct draft *d, struct item *root, struct item *it, bool 
 	pairs_read(d, disk_pairs, it, drive->keys);
 	if (!strcmp(item_take(it, "discard"), "0"))
 		draft_set(d, it, drive->keys, "discard", "false");
+	read_server(it, drive);
 	if (drive->kind == DEVICE_DISK)
-		read_bus(d, root, drive, hvm);
+		xl_disk_attach(d, drive,
+			       !hvm                              ? NULL
+			       : item_is(root, "hdtype", "ahci") ? "sata"
+								 : "ide");
 }
 
 /* "10Mb/s", "250KB/s@20ms"; the interval only says how finely Xen meters. */
@@ -124,6 +126,7 @@ static void read_nic(struct draft *d, struct item *it, bool hvm)
 	if (!item_is(it, "type", "vif|netfront") && hvm)
 		keys_put(nic->keys, "model", "rtl8139");
 	pairs_read(d, nic_pairs, it, nic->keys);
+	draft_check_model(d, nic, item_find(it, "model"));
 	if (item_is(it, "vlan", "+([0-9])"))
 		draft_number(d, it, nic->keys, "vlan", atof(item_peek(it, "vlan")));
 	read_rate(d, item_find(it, "rate"), nic->keys);
@@ -139,9 +142,7 @@ static void read_kernel(struct draft *d, struct item *root, bool hvm)
 	/* With a boot loader the kernel's path is one inside the guest. */
 	if (*item_peek(loader, "") || item_fits(item_peek(kernel, ""), "|*grub*")) {
 		if (!hvm)
-			draft_note(d, loader ?: kernel,
-				   "the guest boots by its firmware now: its disk needs a boot "
-				   "loader such as GRUB");
+			draft_warn(d, loader ?: kernel, XL_NEEDS_LOADER);
 		return;
 	}
 	if (!item_find(root, "cmdline")) {
@@ -153,7 +154,7 @@ static void read_kernel(struct draft *d, struct item *root, bool hvm)
 	}
 	pairs_read(d, kernel_pairs, root, d->keys);
 	if (!hvm)
-		draft_note(d, kernel,
+		draft_warn(d, kernel,
 			   "the kernel must run without Xen and know virtio; its console is ttyS0, "
 			   "not hvc0");
 }

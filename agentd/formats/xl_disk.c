@@ -3,9 +3,14 @@
  * "phy:/dev/vg/a,xvda,w". */
 #include "draft.h"
 
+#include <stdlib.h>
+
 #define FORMATS    "raw|qcow|qcow2|vhd|qed"
 #define BACKENDS   "phy|file|tap|tap2|tapdisk|aio|ioemu"
 #define FIELDS_MAX 32
+
+#define EMULATED_IDE  4
+#define EMULATED_SATA 6
 
 static const char *const positions[] = { "target", "format", "vdev", "access" };
 
@@ -48,6 +53,8 @@ static void add_field(struct item *disk, char *field)
 	char *equals;
 
 	field = cut_prefixes(disk, field);
+	if (!strncmp(field, "///", 3)) /* file:///srv/a */
+		field += 2;
 	equals = field + strspn(field, "abcdefghijklmnopqrstuvwxyz-");
 	if (*equals == '=' && equals > field) {
 		*equals = '\0';
@@ -77,4 +84,47 @@ void xl_disk_split(struct item *disk)
 					&rest,
 					n < FIELDS_MAX && strncmp(rest, "target=", 7) ? "," : "")));
 	}
+}
+
+/* hdb, sdb, xvdb and d1 are place 2. 0: the address is a plain number. */
+static int place_of(const char *vdev)
+{
+	int place = 0;
+
+	if (item_fits(vdev, "d[0-9]?([0-9])?(p*)"))
+		return (int)strtol(vdev + 1, NULL, 10) + 1;
+	if (!item_fits(vdev, "@(hd|sd|xvd)[a-z]?([a-z])*([0-9])"))
+		return 0;
+	for (const char *p = strchr(vdev, 'd') ?: ""; *p && p[1] >= 'a'; p++)
+		place = place * 26 + p[1] - 'a' + 1;
+	return place;
+}
+
+/* Xen shows an HVM guest its first whole disks on an emulated controller too, whatever they are called. */
+void xl_disk_attach(struct draft *d, struct device *disk, const char *ide)
+{
+	const char *vdev = disk->address;
+	bool whole = !item_fits(vdev, "*d[a-z]+([0-9])");
+	int emulated = !ide ? 0 : strcmp(ide, "ide") ? EMULATED_SATA : EMULATED_IDE;
+
+	disk->place = place_of(vdev);
+	if (item_fits(vdev, "sd*")) {
+		keys_put(disk->keys, "bus", "scsi");
+		draft_warn_scsi(d, disk->item);
+	} else if (ide && whole && disk->place && disk->place <= emulated) {
+		keys_put(disk->keys, "bus", ide);
+		if (!item_fits(vdev, "hd*"))
+			draft_warn(d, disk->item,
+				   "%s becomes an emulated disk, /dev/sd* in Linux: check fstab "
+				   "and root=",
+				   vdev);
+	} else {
+		draft_warn(d, disk->item,
+			   "%s becomes a virtio disk, /dev/vd* in Linux: check fstab and root=; "
+			   "Windows needs the driver",
+			   vdev);
+	}
+	if (!whole)
+		draft_warn(d, disk->item,
+			   "the partition %s becomes a whole disk: check fstab and root=", vdev);
 }

@@ -11,7 +11,8 @@ BuildRequires: gcc make bison flex scdoc
 BuildRequires: corosynclib-devel pacemaker-libs-devel
 BuildRequires: pkgconfig(devmapper) pkgconfig(expat) pkgconfig(glib-2.0) pkgconfig(jansson)
 BuildRequires: pkgconfig(libcrypt) pkgconfig(libiscsi) pkgconfig(libosinfo-1.0) pkgconfig(libqb)
-BuildRequires: pkgconfig(libssl) pkgconfig(libxml-2.0) pkgconfig(sqlite3)
+BuildRequires: pkgconfig(libarchive) pkgconfig(libssl) pkgconfig(libxml-2.0) pkgconfig(sqlite3)
+Requires: libarchive
 Recommends: openssh-clients
 
 %description

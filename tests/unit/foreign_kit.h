@@ -17,9 +17,8 @@ static inline json_t *try_read(const char *bytes, size_t len, struct err *ret_er
 	json_t *read = NULL;
 
 	buf_add(&text, bytes, len);
-	foreign_decode(&text);
-	format = foreign_recognise(buf_cstr(&text));
-	err_set(ret_err, -EINVAL, "no format");
+	format = foreign_decode(&text, ret_err) < 0 ? NULL
+						    : foreign_recognise(buf_cstr(&text), ret_err);
 	if (format)
 		foreign_read(format, &text, &(struct foreign_wishes){ .file = "file" }, &read,
 			     ret_err);

@@ -46,6 +46,7 @@ static const char *const arguments[][2] = {
 	{ "ledger import", "x.json" },
 	{ "ledger force", "--verified-off n1" },
 	{ "guest define", "guest.json" },
+	{ "guest create", "guest.json" },
 	{ "resource read", "guest.json" },
 	{ "resource end", "x 0 1" },
 	{ "resource stop", "x x 1" },

@@ -172,7 +172,7 @@ static void test_refusals(void **state)
 		{ "\n<domain>\n<name>", "line 3: the XML is damaged" },
 		{ "<network/>", "<network> is neither" },
 		{ "<domain><os><type arch='s390x'/></os></domain>", "x86" },
-		{ "// name = x\n{}", "no format" },
+		{ "// name = x\n{}", "none of the known formats" },
 	};
 	struct err err;
 

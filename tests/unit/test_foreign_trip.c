@@ -130,8 +130,9 @@ static void test_each_format(void **state)
 
 static void test_a_loss_is_named(void **state)
 {
-	json_auto_t *guest = json_pack("{s:s, s:i, s:i, s:[{s:s, s:i}]}", "name", "g", "memory_mib",
-				       64, "restart_max", 9, "disks", "volume", "g", "iops", 5);
+	json_auto_t *guest =
+		json_pack("{s:s, s:i, s:i, s:[{s:s, s:s, s:i}]}", "name", "g", "memory_mib", 64,
+			  "restart_max", 9, "disks", "volume", "g", "bus", "ide", "iops", 5);
 	_cleanup_(buf_free) struct buf text = { 0 };
 	json_auto_t *lost = write_as("xl", guest, &text),
 		    *expected = json_pack("[s, s]", "restart_max", "disks[0].iops");

@@ -118,12 +118,12 @@ static void check_machine(struct fixture *f, const char *type, const char *key, 
 		   type, key, put(f, "machine", text));
 	import(f, put(f, "cib", cib.data));
 	says(f, "\"name\": \"mail\",\n  \"memory_mib\": 2048,\n  \"vcpus\": 3,");
-	says(f, "\"bridge\": \"br1\",\n      \"mac\": \"52:54:00:00:00:01\"");
+	says(f, "\"mac\": \"52:54:00:00:00:01\"");
 	says(f, "domus image import '/srv/a b.img' mail-disk1");
-	says(f, "disk 2 is left out");
 	says(f, "/dev/vg/data is a device");
-	says(f, "\"mail-disk3\",\n      \"readonly\": true");
-	says(f, "network card 2 is left out");
+	says(f, "\"readonly\": true");
+	says(f, "import a copy as mail-disk2");
+	says(f, "which may be another network");
 }
 
 static void test_domain(void **state)
@@ -141,7 +141,7 @@ static void test_xl(void **state)
 	check_machine(*state, "Xen", "xmfile",
 		      "name = \"mail\"\r\nmemory='2048' # it's not memory = 1\nvcpus=3\n"
 		      "disk = [ 'file:/srv/a b.img,xvda,w',\n '/x.iso,,hdc,cdrom',\n"
-		      "'access=ro, target=/dev/vg/data' ]\n"
+		      "'vdev=xvdb, access=ro, target=/dev/vg/data' ]\n"
 		      "vif = ['mac=52:54:00:00:00:01, bridge=br1', '']");
 }
 

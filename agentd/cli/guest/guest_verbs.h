@@ -5,7 +5,8 @@
 
 #include "cli/cli.h"
 
-#define FOREIGN_OPTIONS (OPT(ADOPT) | OPT(IMPORT) | OPT(NAME) | OPT(POOL) | OPT(BRIDGE))
+#define FOREIGN_OPTIONS \
+	(OPT(ADOPT) | OPT(IMPORT) | OPT(NAME) | OPT(POOL) | OPT(BRIDGE) | OPT(MACHINE))
 
 /* As definition_send, for the file cli->args[0] of any format. With --dry-run it prints the definition instead, and @ret has no result. */
 int guest_define_file(struct cli *cli, struct reply *ret);

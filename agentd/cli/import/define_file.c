@@ -1,67 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest define and create: from a file of any format to a guest. */
 #include "disk_import.h"
+#include "foreign_file.h"
 #include "cli/guest/definition.h"
 #include "cli/guest/guest_verbs.h"
-#include "cli/text.h"
 
 #include "base/saved.h"
-#include "formats/foreign.h"
 
-#define JSON_MAX     (64 * 1024) /* bounds what we send; the agent takes less */
-#define LINE_COLUMNS 100
-
-static int bad_file(struct cli *cli, const char *text)
-{
-	return cli_error(cli, EXIT_USAGE, "guest %s: %s: %s", cli->verb->name, cli->args[0], text);
-}
-
-static void print_minor_notes(struct cli *cli, const json_t *notes)
-{
-	size_t column = 0, i;
-	json_t *note;
-
-	json_array_foreach(notes, i, note) {
-		_cleanup_(buf_free) struct buf text = { 0 };
-		const char *whole = cli_str(note, "text");
-		_cleanup_(mem_freep) char *name = mem_strndup(whole, strcspn(whole, "="));
-		bool breaks;
-
-		if (!cli_bool(note, "minor"))
-			continue;
-		buf_printf(&text, " %d: ", (int)cli_int(note, "line"));
-		text_safe(&text, name);
-		breaks = !column || column + text.len > LINE_COLUMNS;
-		fprintf(cli->io->err, "%s%s%s",
-			column ? ";"
-			       : "The other program's own arrangements are left out, by line:",
-			breaks ? "\n " : "", text.data);
-		column = (breaks ? 0 : column) + text.len + 1;
-	}
-	if (column)
-		fputc('\n', cli->io->err);
-}
-
-static void print_notes(struct cli *cli, const json_t *notes)
-{
-	json_t *note;
-	size_t i;
-
-	if (cli_flag(cli, OPT_JSON) && !strcmp(cli->verb->name, "define"))
-		return; /* the result has them */
-	print_minor_notes(cli, notes);
-	json_array_foreach(notes, i, note) {
-		_cleanup_(buf_free) struct buf line = { 0 };
-
-		text_safe(&line, basename(cli->args[0]));
-		buf_str(&line, ": ");
-		if (cli_int(note, "line"))
-			buf_printf(&line, "line %d: ", (int)cli_int(note, "line"));
-		text_safe(&line, cli_str(note, "text"));
-		if (!cli_bool(note, "minor"))
-			fprintf(cli->io->err, "%s\n", line.data);
-	}
-}
+#define JSON_MAX (64 * 1024) /* bounds what we send; the agent takes less */
 
 static int print_dry_run(struct cli *cli, const json_t *read)
 {
@@ -75,16 +21,19 @@ static int print_dry_run(struct cli *cli, const json_t *read)
 	return 0;
 }
 
-static int define_json(struct cli *cli, struct buf *text, struct reply *ret)
+static int define_json(struct cli *cli, struct foreign_file *f, struct reply *ret)
 {
 	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+	struct buf *text = &f->bytes;
 	json_auto_t *read = NULL;
 	struct err err;
 
+	if (f->text.len && !strchr(buf_cstr(&f->text), '{'))
+		return foreign_file_refuse(cli, f->unknown.text);
 	if (text->len > JSON_MAX)
-		return bad_file(cli, "too long");
+		return foreign_file_refuse(cli, "a definition has at most 64 KiB");
 	if (saved_clean(text, &err) < 0)
-		return bad_file(cli, err.text);
+		return foreign_file_refuse(cli, err.text);
 	for (int o = 0; o < OPT_MAX; o++)
 		if (cli->options[o] && FOREIGN_OPTIONS >> o & 1)
 			return cli_error(cli, EXIT_USAGE,
@@ -94,7 +43,7 @@ static int define_json(struct cli *cli, struct buf *text, struct reply *ret)
 	if (!cli_flag(cli, OPT_DRY_RUN))
 		return definition_send(cli, buf_cstr(text), text->len, ret);
 	if (spec_parse(buf_cstr(text), text->len, &spec, &err) < 0)
-		return bad_file(cli, err.text);
+		return foreign_file_refuse(cli, err.text);
 	read = json_pack("{s:s, s:o, s:[], s:[]}", "format", "json", "definition",
 			 json_loadb(text->data, text->len, 0, NULL), "notes", "sources");
 	return print_dry_run(cli, read);
@@ -131,7 +80,7 @@ static int check_replaced(struct bring *b)
 			return 0;
 	return json_array_size(volumes) ? cli_error(b->cli, EXIT_REFUSED,
 						    "guest %s: there is a guest %s with other "
-						    "disks: say --name, or --force to replace it",
+						    "disks; add --name, or --force to replace it",
 						    b->cli->verb->name, name)
 					: 0;
 }
@@ -143,7 +92,8 @@ static int carry_out(struct bring *b, struct reply *ret)
 	json_t *notes = json_object_get(b->read, "notes");
 	int code;
 
-	print_notes(b->cli, notes);
+	if (!cli_flag(b->cli, OPT_JSON) || strcmp(b->cli->verb->name, "define") != 0)
+		foreign_file_print_notes(b->cli, notes); /* else the result has them */
 	if (cli_flag(b->cli, OPT_DRY_RUN))
 		return print_dry_run(b->cli, b->read);
 	code = bring_volumes(b) ?: definition_send(b->cli, text, strlen(text), ret);
@@ -157,14 +107,16 @@ static int define_foreign(struct cli *cli, const struct format *format, const st
 	const struct foreign_wishes wishes = { .name = cli->options[OPT_NAME],
 					       .file = cli->args[0],
 					       .pool = cli->options[OPT_POOL],
-					       .bridge = cli->options[OPT_BRIDGE] };
+					       .bridge = cli->options[OPT_BRIDGE],
+					       .machine = cli->options[OPT_MACHINE],
+					       .has_options = true };
 	_cleanup_(reply_clear) struct reply pools = { 0 };
 	struct bring b = { .cli = cli };
 	struct err err;
 	int code;
 
 	if (foreign_read(format, text, &wishes, &b.read, &err) < 0)
-		return bad_file(cli, err.text);
+		return foreign_file_refuse(cli, err.text);
 	code = ask_pools(cli, &pools);
 	b.pools = pools.result;
 	if (code == 0)
@@ -176,17 +128,11 @@ static int define_foreign(struct cli *cli, const struct format *format, const st
 
 int guest_define_file(struct cli *cli, struct reply *ret)
 {
-	_cleanup_(buf_free) struct buf bytes = { 0 }, text = { 0 };
-	const struct format *format;
-	int code = 0;
+	_cleanup_(foreign_file_clear) struct foreign_file f = { 0 };
+	int code = foreign_file_load(cli, &f);
 
 	*ret = (struct reply){ 0 };
-	if (!ova_read_description(cli->args[0], FOREIGN_MAX, &bytes))
-		code = cli_read_bytes(cli, cli->args[0], FOREIGN_MAX, &bytes);
 	if (code)
 		return code;
-	buf_add(&text, buf_cstr(&bytes), bytes.len);
-	foreign_decode(&text);
-	format = foreign_recognise(buf_cstr(&text));
-	return format ? define_foreign(cli, format, &text, ret) : define_json(cli, &bytes, ret);
+	return f.format ? define_foreign(cli, f.format, &f.text, ret) : define_json(cli, &f, ret);
 }

@@ -47,36 +47,41 @@ static int copy(struct bring *b, struct brought *one)
 	return import_file(b, one, one->path);
 }
 
-/* Zeros take no room in the copy. Returns 0 or -errno. */
-static int copy_range(int from, struct ova_member range, int to)
+/* An ova_data_fn for the descriptor at @ctx. Zeros take no space in the copy. */
+static int write_piece(void *ctx, const void *data, size_t len, int64_t offset)
 {
-	_cleanup_(mem_freep) char *chunk = mem_alloc0(CHUNK_BYTES);
-	int64_t size = range.size ?: lseek(from, 0, SEEK_END);
+	const char *bytes = data;
+	int to = *(int *)ctx;
 
-	for (int64_t at = 0, n; at < size; at += n) {
-		if (made_interrupted())
-			return -EINTR;
-		n = pread(from, chunk, (size_t)(size - at < CHUNK_BYTES ? size - at : CHUNK_BYTES),
-			  range.offset + at);
-		if (n <= 0)
-			return n ? -errno : -ENODATA;
-		if (*chunk || memcmp(chunk, chunk + 1, (size_t)n - 1))
-			n = pwrite(to, chunk, (size_t)n, at);
+	if (made_interrupted())
+		return -EINTR;
+	if (!len)
+		return ftruncate(to, offset) < 0 ? -errno : 0;
+	if (!*bytes && !memcmp(bytes, bytes + 1, len - 1))
+		return 0;
+	for (size_t done = 0; done < len;) {
+		ssize_t n = pwrite(to, bytes + done, len - done, offset + (int64_t)done);
+
 		if (n < 0)
 			return -errno;
+		done += (size_t)n;
 	}
-	return ftruncate(to, size) < 0 ? -errno : 0;
+	return 0;
 }
 
 /* The kernel refuses O_EXCL on a device that is mounted. */
-static int copy_out(const struct brought *one, int to)
+static int copy_device(const char *path, int to, struct err *ret_err)
 {
-	int from = open(one->path, O_RDONLY | O_CLOEXEC | (one->member.size ? 0 : O_EXCL));
-	int r = from < 0 ? -errno : copy_range(from, one->member, to);
+	_cleanup_(mem_freep) char *chunk = mem_alloc0(CHUNK_BYTES);
+	int from = open(path, O_RDONLY | O_CLOEXEC | O_EXCL), r = from < 0 ? -errno : 0;
 
+	for (int64_t at = 0, n = 1; r == 0 && n > 0; at += n) {
+		n = read(from, chunk, CHUNK_BYTES);
+		r = n < 0 ? -errno : write_piece(&to, chunk, (size_t)n, at);
+	}
 	if (from >= 0)
 		close(from);
-	return r;
+	return r < 0 ? err_set(ret_err, r, "%s", strerror(-r)) : 0;
 }
 
 static int stage_and_copy(struct bring *b, struct brought *one)
@@ -86,6 +91,7 @@ static int stage_and_copy(struct bring *b, struct brought *one)
 				     ? getenv("TMPDIR") ?: "/var/tmp"
 				     : cli_str(pool, "path");
 	_cleanup_(buf_free) struct buf path = { 0 };
+	struct err err;
 	int fd, r;
 
 	buf_printf(&path, "%s/.domus-stage-XXXXXX", folder);
@@ -93,13 +99,13 @@ static int stage_and_copy(struct bring *b, struct brought *one)
 	if (fd < 0)
 		return cli_error(b->cli, 1, "guest %s: %s: %s", b->cli->verb->name, folder,
 				 strerror(errno));
-	r = copy_out(one, fd);
+	r = one->member ? ova_read(one->path, one->member, write_piece, &fd, &err)
+			: copy_device(one->path, fd, &err);
 	if (close(fd) < 0 && r == 0)
-		r = -errno;
+		r = err_set(&err, -errno, "%s", strerror(errno));
 	if (r < 0)
 		r = cli_error(b->cli, 1, "guest %s: %s cannot be copied to %s: %s",
-			      b->cli->verb->name, one->path, folder,
-			      r == -ENODATA ? "it is cut off" : strerror(-r));
+			      b->cli->verb->name, one->path, folder, err.text);
 	else
 		r = import_file(b, one, path.data);
 	unlink(path.data);

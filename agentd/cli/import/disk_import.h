@@ -26,8 +26,8 @@ struct brought {
 	const json_t *source; /* see foreign_read */
 	enum bring_way way;
 	struct volume_name volume;
-	char path[PATH_MAX];      /* "": not on this node */
-	struct ova_member member; /* of the archive at @path; size 0: all of @path */
+	char path[PATH_MAX]; /* "": not on this node */
+	const char *member;  /* of the archive at @path; NULL: all of @path */
 	char link[PATH_MAX];
 	bool linked, adopted; /* has to be undone after a failure */
 };

@@ -64,15 +64,18 @@ bool bring_locate(const char *described_in, struct brought *one, struct err *ret
 {
 	const char *path = cli_str(one->source, "path");
 
-	if (!*path) {
+	if (*cli_str(one->source, "obstacle")) {
+		err_set(ret_err, -ENOENT, "%s", cli_str(one->source, "obstacle"));
+	} else if (!*path) {
 		err_set(ret_err, -ENOENT,
 			"the disk is neither a file nor a volume of this cluster: copy it to a "
 			"file, and name that");
-	} else if (ova_find(described_in, NULL, &one->member)) {
-		if (ova_find(described_in, path, &one->member) && one->member.size &&
-		    realpath(described_in, one->path))
+	} else if (ova_is_archive(described_in)) {
+		if (ova_read(described_in, path, NULL, NULL, ret_err) == 0 &&
+		    realpath(described_in, one->path)) {
+			one->member = path;
 			return true;
-		err_set(ret_err, -ENOENT, "the archive lacks %s", path);
+		}
 	} else if (!find_beside(described_in, path, one->path) &&
 		   !find_beside(described_in, basename(path), one->path)) {
 		/* The rest of a server's address may be a password. */

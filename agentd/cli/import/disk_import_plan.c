@@ -69,7 +69,7 @@ static bool lies_in_pool(const struct bring *b, const struct brought *one, struc
 static const char *plan_link(const struct bring *b, struct brought *one)
 {
 	const json_t *pool = bring_pool(b->pools, one->volume.pool);
-	const char *format = one->member.size ? NULL : bring_format(one);
+	const char *format = one->member ? NULL : bring_format(one);
 	struct stat file, folder;
 
 	if (!format)
@@ -102,14 +102,14 @@ static enum bring_way way_of_file(const struct bring *b, struct brought *one, st
 	else if (adopt && !obstacle && !is_medium(one))
 		return BRING_LINK;
 	else if (import || (adopt && is_medium(one)))
-		return one->member.size || (stat(one->path, &st) == 0 && S_ISBLK(st.st_mode))
+		return one->member || (stat(one->path, &st) == 0 && S_ISBLK(st.st_mode))
 			       ? BRING_STAGE
 			       : BRING_COPY;
 	else if (adopt)
 		err_set(ret_why, -EINVAL, "only --import can take %s: %s", one->path, obstacle);
 	else
 		err_set(ret_why, -EINVAL,
-			"--adopt takes a disk as it is, --import copies it: say one for %s",
+			"--adopt takes a disk as it is, --import copies it: choose one for %s",
 			one->path);
 	return BRING_NOT;
 }
@@ -131,7 +131,8 @@ static int choose_new(struct bring *b, struct brought *one, struct err *why)
 				? "without --import the guest keeps it"
 				: "choose another --name or --pool, or rename that volume");
 	else if (b->pools && !bring_pool(b->pools, one->volume.pool))
-		err_set(why, -ENOENT, "there is no pool %s: say --pool POOL", one->volume.pool);
+		err_set(why, -ENOENT, "there is no pool %s; choose one with --pool",
+			one->volume.pool);
 	else if (cli_int(one->source, "size"))
 		one->way = BRING_BLANK;
 	else if (*one->path)
@@ -150,7 +151,7 @@ static int choose(struct bring *b, struct brought *one, struct err *why)
 		return choose_new(b, one, why);
 	ret = volume_fetch(b->cli, &v, &there);
 	if (!there && !found)
-		err_set(why, -ENOENT, "%s/%s is no volume yet: say --adopt", v.pool, v.name);
+		err_set(why, -ENOENT, "%s/%s is no volume yet; add --adopt", v.pool, v.name);
 	if (ret || (!there && (!adopt || is_medium(one))))
 		return ret ?: choose_new(b, one, why);
 	one->volume = v;
@@ -168,8 +169,7 @@ static json_t *sentence(const struct brought *one, const struct err *why)
 		[BRING_STAGE] = "is copied to",
 		[BRING_BLANK] = "begins empty as",
 	};
-	const char *path =
-		*one->path && !one->member.size ? one->path : cli_str(one->source, "path");
+	const char *path = *one->path && !one->member ? one->path : cli_str(one->source, "path");
 
 	if (one->way == BRING_NOT)
 		return json_string(why->text);

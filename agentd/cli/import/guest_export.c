@@ -41,6 +41,14 @@ static int add_file(struct cli *cli, const json_t *pools, const struct spec_disk
 		cli_error(cli, 0, "the file needs a copy beside it: domus image export %s %s%s",
 			  name.data, path.data,
 			  strcmp(copy_ending ?: "", "iso") ? "" : " --format raw");
+	if (!strcmp(cli->options[OPT_FORMAT], "proxmox") && strncmp(path.data, "/dev/", 5) != 0)
+		cli_error(cli, 0,
+			  "Proxmox needs %s in one of its storages: %s, and name STORAGE:VOLUME in "
+			  "the file",
+			  path.data,
+			  cli_bool(volume, "medium")
+				  ? "upload it there"
+				  : "run `qm disk import VMID FILE STORAGE` there");
 	json_object_set_new(files, name.data,
 			    json_pack("{s:s, s:s, s:I}", "path", path.data, "format",
 				      cli_str(volume, "format"), "size",

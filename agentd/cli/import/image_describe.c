@@ -1,52 +1,51 @@
 /* SPDX-License-Identifier: Apache-2.0
- * domus image describe: from the description in an archive to a guest's specification. Asks no agent. */
-#include "formats/ova.h"
-#include "ovf.h"
-#include "cli/volume/volume.h"
+ * domus image describe: an appliance's definition, with a given volume as its disk. Asks no agent. */
+#include "foreign_file.h"
 
 #include "base/mem.h"
+#include "cli/volume/volume.h"
 
-#include <stdlib.h>
-#include <string.h>
-#include <unistd.h>
-
-static int read_description(struct cli *cli, const char *path, struct buf *out)
+/* Only that volume is known to exist. */
+static void keep_one_disk(struct cli *cli, json_t *definition, const struct volume_name *v)
 {
-	if (strcasecmp(strrchr(path, '.') ?: "", ".ova") || access(path, R_OK) < 0)
-		return cli_read_file(cli, path, OVF_MAX, out);
-	if (!ova_read_description(path, OVF_MAX, out))
-		return cli_error(cli, EXIT_USAGE, "image describe: %s: there is no description in it", path);
-	return 0;
-}
+	const json_t *disks = json_object_get(definition, "disks");
+	json_t *disk = json_pack("{s:s, s:s}", "pool", v->pool, "volume", v->name), *cdrom;
+	size_t i;
 
-static json_t *specification(const struct ovf *o, const struct volume_name *v)
-{
-	json_t *nics = json_array();
-
-	for (unsigned i = 0; i < o->nics; i++)
-		json_array_append_new(nics, json_pack("{s:s}", "bridge", "br0"));
-	return json_pack("{s:s, s:I, s:I, s:[{s:s, s:s}], s:o}", "name", o->name[0] ? o->name : v->name, "memory_mib",
-			 (json_int_t)o->memory_mib, "vcpus", (json_int_t)o->vcpus, "disks", "pool", v->pool, "volume", v->name, "nics", nics);
+	if (json_array_size(disks) > 1) {
+		cli_error(cli, 0,
+			  "only the first of %zu disks is described; `domus guest define --import` "
+			  "takes all",
+			  json_array_size(disks));
+		json_object_del(definition, "boot");
+	}
+	json_object_update_missing(disk, json_array_get(disks, 0));
+	json_object_set_new(definition, "disks", json_pack("[o]", disk));
+	json_array_foreach(json_object_get(definition, "cdroms"), i, cdrom)
+		json_object_clear(cdrom);
 }
 
 int image_run_describe(struct cli *cli)
 {
-	_cleanup_(buf_free) struct buf text = { 0 };
+	_cleanup_(foreign_file_clear) struct foreign_file f = { 0 };
+	json_auto_t *read = NULL;
 	struct volume_name v;
 	struct err err;
-	struct ovf o;
-	json_t *spec;
-	int ret = volume_name_in(cli, cli->args[1], &v);
+	int ret = volume_name_in(cli, cli->args[1], &v) ?: foreign_file_load(cli, &f);
 
-	if (ret == 0)
-		ret = read_description(cli, cli->args[0], &text);
 	if (ret)
 		return ret;
-	if (ovf_parse(buf_cstr(&text), text.len, &o, &err) < 0)
-		return cli_error(cli, EXIT_USAGE, "image describe: %s: %s", cli->args[0], err.text);
-	spec = specification(&o, &v);
-	json_dumpf(spec, cli->io->out, JSON_INDENT(2) | JSON_ENSURE_ASCII);
+	if (!f.format)
+		return foreign_file_refuse(cli, "it is neither an .ovf nor an .ova");
+	if (foreign_read(f.format, &f.text,
+			 &(struct foreign_wishes){ .file = v.name,
+						   .machine = cli->options[OPT_MACHINE] },
+			 &read, &err) < 0)
+		return foreign_file_refuse(cli, err.text);
+	foreign_file_print_notes(cli, json_object_get(read, "notes"));
+	keep_one_disk(cli, json_object_get(read, "definition"), &v);
+	json_dumpf(json_object_get(read, "definition"), cli->io->out,
+		   JSON_INDENT(2) | JSON_ENSURE_ASCII);
 	fputc('\n', cli->io->out);
-	json_decref(spec);
 	return 0;
 }

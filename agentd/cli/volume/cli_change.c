@@ -273,7 +273,7 @@ static int run_export(struct cli *cli)
 const struct cli_verb cli_image_verbs[] = {
 	{ "import", "FILE|URL [POOL/]NAME", 2, 2, OPT(NO_WAIT) | OPT(FORMAT) | OPT(SHA256), "a new volume from a disk image that this node sees",
 	  run_import, 0 },
-	{ "describe", "FILE [POOL/]NAME", 2, 2, 0, "a specification from the .ovf or .ova of that volume's image", image_run_describe, 0 },
+	{ "describe", "FILE [POOL/]NAME", 2, 2, OPT(MACHINE) | OPT(VERBOSE), "a specification from the .ovf or .ova of that volume's image", image_run_describe, 0 },
 	{ "export", "[POOL/]NAME FILE", 2, 2, OPT(NO_WAIT) | OPT(FORMAT), "a disk image on this node from a volume", run_export, 0 },
 	{ 0 }
 };

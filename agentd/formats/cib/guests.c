@@ -2,6 +2,7 @@
  * A VirtualDomain or Xen primitive becomes a definition, and rules about that guest. */
 #include "import_priv.h"
 
+#include "base/jsonr.h"
 #include "spec/spec.h"
 
 #define GUESSED_MIB 1024
@@ -24,15 +25,6 @@ static bool set_key(struct import *im, struct import_guest *g, const xmlNode *e,
 	}
 	json_object_update(g->spec, trial);
 	return true;
-}
-
-static bool append(struct import *im, struct import_guest *g, const char *key, json_t *item)
-{
-	json_t *list = json_array();
-
-	json_array_extend(list, json_object_get(g->spec, key));
-	json_array_append_new(list, item);
-	return set_key(im, g, g->primitive, key, list);
 }
 
 static bool is_free(const struct import *im, const char *name)
@@ -121,34 +113,29 @@ static void fill_volume(struct import *im, struct import_guest *g, const char *p
 				  path, volume);
 }
 
-static void set_devices(struct import *im, struct import_guest *g, const struct machine *m)
+/* Names the volume of a drive, and lists how it gets its data. */
+static void take_source(struct import *im, struct import_guest *g, const json_t *source)
 {
-	for (size_t i = 0; i < m->nics.n; i++) {
-		const struct machine_nic *nic = &m->nics.v[i];
+	size_t index = jsonr_u64(source, "index");
+	json_t *drive = json_array_get(json_object_get(g->spec, jsonr_str(source, "list")), index);
+	const char *path = report_text(im, "%s", jsonr_str(source, "path")),
+		   *obstacle = jsonr_str(source, "obstacle");
+	const char *volume = report_text(im, "%s-disk%zu", g->name, index + 1);
 
-		if (*nic->bridge)
-			append(im, g, "nics",
-			       json_pack("{s:s, s:s*}", "bridge", nic->bridge, "mac",
-					 *nic->mac ? nic->mac : NULL));
-		else
-			report_difference(im, g->primitive,
-					  "network card %zu is left out: the card names no bridge",
-					  i + 1);
+	if (!strcmp(jsonr_str(source, "list"), "cdroms")) {
+		json_object_clear(drive);
+		report_difference(im, g->primitive, "CD drive %zu is empty: see domus guest media",
+				  index + 1);
+		return;
 	}
-	for (size_t i = 0; i < m->disks.n; i++) {
-		const struct machine_disk *disk = &m->disks.v[i];
-		const char *volume = report_text(im, "%s-disk%zu", g->name, i + 1);
-
-		if (*disk->path != '/')
-			report_difference(
-				im, g->primitive,
-				"disk %zu is left out: the disk is removable, or has no local path",
-				i + 1);
-		else if (append(im, g, "disks",
-				json_pack("{s:s, s:s, s:b}", "pool", "default", "volume", volume,
-					  "readonly", disk->readonly)))
-			fill_volume(im, g, disk->path, volume);
-	}
+	if (spec_name_ok(volume))
+		json_object_set_new(drive, "volume", json_string(volume));
+	volume = report_text(im, "%s", jsonr_str(drive, "volume"));
+	if (*path == '/' && !*obstacle)
+		fill_volume(im, g, path, volume);
+	else
+		report_difference(im, g->primitive, "the definition needs the volume %s: %s",
+				  volume, *obstacle ? obstacle : "the disk has no local path");
 }
 
 /* Without shutdown_timeout both agents wait for about as long as the stop operation may take. */
@@ -243,26 +230,31 @@ void guests_add(struct import *im, xmlNode *primitive)
 	xmlNode *file = cib_pair(im, primitive, "instance_attributes", xen ? "xmfile" : "config");
 	xmlNode *name = xen ? cib_pair(im, primitive, "instance_attributes", "name") : NULL;
 	struct import_guest g = { .primitive = primitive };
-	struct machine m = { 0 };
+	json_auto_t *read = machine_read(im, primitive, cib_value(file));
+	json_t *definition = json_object_get(read, "definition"), *source;
+	size_t i;
 
-	machine_read(im, primitive, cib_value(file), &m);
 	if (xen)
 		report_difference(im, primitive,
 				  "Domus runs the guest under QEMU, not Xen: the guest needs "
 				  "virtio drivers, and a boot loader or a kernel");
-	g.name = choose_name(im, primitive, name ? cib_value(name) : m.name);
+	g.name = choose_name(im, primitive,
+			     name ? cib_value(name)
+				  : report_text(im, "%s", jsonr_str(definition, "name")));
 	g.spec =
 		json_pack("{s:s, s:i, s:i}", "name", g.name, "memory_mib", GUESSED_MIB, "vcpus", 1);
-	set_size(im, &g, "memory_mib", m.memory_mib,
+	json_object_del(definition, "name");
+	json_object_update(g.spec, definition);
+	set_size(im, &g, "memory_mib", (int64_t)jsonr_u64(definition, "memory_mib"),
 		 (const char *[]){ "hv_memory", "host_memory", "memory", NULL });
-	set_size(im, &g, "vcpus", m.vcpus, (const char *[]){ "cpu", NULL });
-	set_devices(im, &g, &m);
+	set_size(im, &g, "vcpus", (int64_t)jsonr_u64(definition, "vcpus"),
+		 (const char *[]){ "cpu", NULL });
+	json_array_foreach(json_object_get(read, "sources"), i, source)
+		take_source(im, &g, source);
 	set_resources(im, &g);
 	set_stop_timeout(im, &g);
 	set_restarts(im, &g);
 	set_role(im, &g);
 	add_rules(im, &g);
 	vec_push(&im->guests, g);
-	vec_free(&m.nics);
-	vec_free(&m.disks);
 }

@@ -109,23 +109,8 @@ const char *resources_names(struct import *im, struct unit u);
 
 void guests_add(struct import *im, xmlNode *primitive);
 
-struct machine_nic {
-	const char *bridge, *mac;
-};
-
-struct machine_disk {
-	const char *path;
-	bool readonly;
-};
-
-/* What a guest's own file says; 0 and NULL where the file is silent. */
-struct machine {
-	const char *name;
-	int64_t memory_mib, vcpus;
-	VEC(struct machine_nic) nics;
-	VEC(struct machine_disk) disks;
-};
-void machine_read(struct import *im, xmlNode *primitive, const char *path, struct machine *out);
+/* What foreign_read makes of a guest's own file, which the caller owns; NULL after the reason was listed. */
+json_t *machine_read(struct import *im, xmlNode *primitive, const char *path);
 
 /* A rule of Pacemaker as a condition on nodes; NULL after the reason was listed. */
 const char *condition_of(struct import *im, xmlNode *rule);

@@ -26,7 +26,7 @@ static const struct {
 	{ "dc-version cluster-infrastructure have-watchdog last-lrm-refresh",
 	  "Pacemaker keeps that note for itself" },
 	{ "hypervisor migration_transport migrate_options",
-	  "Domus drives QEMU itself, and migrates without encryption" },
+	  "Domus drives QEMU and its migrations itself" },
 	{ "monitor_scripts", "Domus runs no such scripts: see READINESS in domus(8)" },
 	{ "pcmk_delay_base pcmk_delay_max",
 	  "only Pacemaker reads it; see delay of domus fence tune" },

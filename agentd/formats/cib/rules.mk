@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 ROOMS += cib
 cib.dir := agentd/formats/cib
-cib.may := base policy spec
+cib.may := base policy spec formats
 cib.pkg := jansson libxml-2.0
 cib.units := import
 
