@@ -100,7 +100,9 @@ $1.src := $$(filter-out $$($1.dir)/main.c,$$(wildcard $$($1.dir)/*.c $$(foreach 
 $1.obj := $$(patsubst %,$(B)/obj/%.o,$$(basename $$($1.src)))
 $$($1.obj): private OWNER := $1
 $$($1.obj): private PKGS = $$($1.pkg)
-$$($1.obj): | $(B)/include/$1
+$1.scripts := $$(wildcard $$($1.dir)/*.sh $$($1.inner:%=$$($1.dir)/%/*.sh))
+$$($1.obj): | $(B)/include/$1 $$($1.scripts:%.sh=$(B)/made/%.inc)
+$$($1.scripts:%.sh=$(B)/made/%.inc): $$($1.scripts)
 $(B)/include/$1: private LINKS := $1 $$($1.may)
 $(B)/lib/$1.a: $$($1.obj) $(B)/stamp/$1
 $(B)/stamp/$1: private TEXT := $$($1.obj)
@@ -139,7 +141,7 @@ all: $(PROGRAMS:%=$(B)/bin/%)
 define compile
 	@mkdir -p $(@D)
 	$(if $(V),,@echo "  CC   $<")
-	$(Q)$(CC) $(STRICT_CFLAGS) $(CPPFLAGS) $(CFLAGS) $($(OWNER).cflags) $(MADE_CFLAGS) -I$(B)/include/$(OWNER) \
+	$(Q)$(CC) $(STRICT_CFLAGS) $(CPPFLAGS) $(CFLAGS) $($(OWNER).cflags) $(MADE_CFLAGS) -I$(B)/include/$(OWNER) -I$(B)/made \
 		$(call pkg_cflags,$(sort $(PKGS))) -MMD -MP -c -o $@ $<
 endef
 $(B)/obj/%.o: %.c
@@ -157,6 +159,11 @@ $(B)/made/%.c $(B)/made/%.h: %.y
 $(B)/made/%.c: %.l
 	@mkdir -p $(@D)
 	$(Q)flex -o $@ $<
+
+# A room's script DIR/NAME.sh is the C string <DIR/NAME.inc>.
+$(B)/made/%.inc: %.sh packaging/embed.awk
+	@mkdir -p $(@D)
+	$(Q)awk -v whole=$(WHOLE) -f packaging/embed.awk $< >$@
 
 # A room with other rooms in its directory shows only its own headers.
 PARENTS := $(foreach r,$(ROOMS),$(if $(filter $($r.dir)/%,$(foreach s,$(ROOMS),$($s.dir))),$r))
@@ -211,7 +218,7 @@ check-lab: all $(LAB_NEEDS)
 lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a) $(B)/include/unit
 	@$(PYTHON) tests/lint/layout.py
 	@$(PYTHON) -m pytest -q -p no:cacheprovider tests/lint/test_linters.py
-	@$(PYTHON) tests/lint/linters.py -std=gnu11 -D_GNU_SOURCE -I$(B)/include/unit \
+	@$(PYTHON) tests/lint/linters.py -std=gnu11 -D_GNU_SOURCE -I$(B)/include/unit -I$(B)/made \
 		$(call pkg_cflags,$(call pkgs_of,$(ROOMS)))
 	@$(PYTHON) tests/lint/ledger_owners.py --self-test $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
 	@$(PYTHON) tests/lint/ledger_owners.py --check $(CC) -D_GNU_SOURCE -I$(B)/include/cluster

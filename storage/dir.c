@@ -345,8 +345,7 @@ static int run(struct job *j, struct err *ret_err)
 	const struct storage_work *w = &j->work;
 	struct tool_file source;
 	char size[24], how[64];
-	const char *argv[4 + ARG_MAX + 1] = { "/bin/sh", "-c", j->cleaning ? dir_clean_script : dir_scripts[w->op],
-					      "domus-storage" };
+	const char *argv[4 + ARG_MAX + 1] = { "/bin/sh", "-c", dir_script, j->cleaning ? DIR_STEP_CLEAN : dir_steps[w->op] };
 	struct child_spec spec = { .argv = argv, .said = child_said, .writes = !j->cleaning && storage_op_writes(j->work.op),
 				   .deadline_us = j->cleaning ? 30 * US_PER_S : op_rows[w->op].deadline_us };
 
@@ -516,7 +515,7 @@ static int dir_work(void *ctx, const struct storage_work *w, storage_progress_fn
 	struct dir *d = ctx;
 	struct job *j;
 
-	if (!dir_scripts[w->op] || !format_ok(w))
+	if (!dir_steps[w->op] || !format_ok(w))
 		return err_set(ret_err, -EOPNOTSUPP, "volume %s: a pool of files cannot do that", w->volume);
 	j = job_new(d, w->op, w->volume, arg);
 	j->work = *w;

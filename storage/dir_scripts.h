@@ -39,9 +39,10 @@ enum dir_arg {
 	ARG_MAX
 };
 
-/* By operation; NULL: there is nothing to run. */
-extern const char *const dir_scripts[STORAGE_OP_MAX];
-/* What a creation that was killed has left. */
-extern const char dir_clean_script[];
+extern const char dir_script[];
+/* The script's name, by operation; NULL: there is nothing to run. */
+extern const char *const dir_steps[STORAGE_OP_MAX];
+/* Removes what a creation that was killed has left. */
+#define DIR_STEP_CLEAN "clean"
 
 #endif

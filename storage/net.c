@@ -7,7 +7,6 @@
 #include "progress.h"
 #include "secrets.h"
 #include "tool_file.h"
-#include "storage/image/image_scripts.h"
 
 #include "base/mem.h"
 #include "base/net_disk.h"
@@ -22,40 +21,15 @@
 #define CLEAN_US (30 * US_PER_S)
 #define LUNS_US	 (20 * US_PER_S)
 
-/*
- * Both print "SIZE NAME" for each disk, and the word "end", which proves that nothing was cut off. $1: portal, $2: port, $3: a disk's name, $4: the
- * object with the secret, if there is one.
- */
-static const char list_nbd[] =
-	"said=$(qemu-nbd --list -b \"$1\" -p \"$2\" ${4:+--object \"$4\" --tls-creds " TOOL_OBJECT "}) || exit 1\n"
-	"printf '%s\\n' \"$said\" | sed -n \"\n"
-	"	/^ export: '/{s/^ export: '\\(.*\\)'\\$/\\1/;h}\n"
-	"	/^  size: /{s/^  size: *//;G;s/\\n/ /p}\" && echo end\n";
-
-/* QEMU can ask for one LUN at a time only: until so many in a row are not there. Its number is the last one in a disk's name. */
-static const char list_iscsi[] =
-	"n=0 gap=0\n"
-	"while [ $gap -lt 16 ]; do\n"
-	"	gap=$((gap + 1))\n"
-	"	if said=$(qemu-img info -f raw --output=json ${4:+--object \"$4\"} -- \"${3%[0-9]*}$n${3##*[0-9]}\" 2>&1); then\n"
-	"		size=$(printf '%s\\n' \"$said\" | sed -n 's/^ *\"virtual-size\": \\([0-9]*\\).*/\\1/p')\n"
-	"		[ \"${size:-0}\" -eq 0 ] || { echo \"$size lun$n\"; gap=0; }\n"
-	"	else\n"
-	"		case $said in *LOGICAL_UNIT_NOT_SUPPORTED*) ;; *) printf '%s\\n' \"$said\" >&2; exit 1 ;; esac\n"
-	"	fi\n"
-	"	n=$((n + 1))\n"
-	"done\n"
-	"echo end\n";
-
-#define EXPORT_ARGS "f=$1 e=raw file=$2 format=$3 object=$4 salt=$5\n"
-static const char export_it[] = EXPORT_ARGS SCRIPT_EXPORT;
-static const char unexport[] = EXPORT_ARGS SCRIPT_UNEXPORT;
+static const char script[] =
+#include <storage/net.inc>
+	;
 
 static const struct kind {
 	const char *list, *wanted;
 } kinds[] = {
-	[NET_NBD] = { list_nbd, "HOST[:PORT] of an NBD server" },
-	[NET_ISCSI] = { list_iscsi, "PORTAL[:PORT]/TARGET, as in 10.0.0.1/iqn.2026-01.org.example:disks" },
+	[NET_NBD] = { "list_nbd", "HOST[:PORT] of an NBD server" },
+	[NET_ISCSI] = { "list_iscsi", "PORTAL[:PORT]/TARGET, as in 10.0.0.1/iqn.2026-01.org.example:disks" },
 };
 
 struct net {
@@ -340,7 +314,7 @@ static int iscsi_identify(void *ctx, const char *ours, const char *instead, stor
 	return r;
 }
 
-static int run(struct net_job *j, const char *script, int64_t deadline_us, struct err *ret_err);
+static int run(struct net_job *j, const char *step, int64_t deadline_us, struct err *ret_err);
 
 /* What was killed could not tidy up after itself. True when a child does it now. */
 static bool clean_up(struct net_job *j, const struct err *why)
@@ -349,7 +323,7 @@ static bool clean_up(struct net_job *j, const struct err *why)
 	if (j->work.op != STORAGE_EXPORT)
 		return false;
 	j->cleaning = true;
-	return run(j, unexport, CLEAN_US, NULL) == 0;
+	return run(j, "unexport", CLEAN_US, NULL) == 0;
 }
 
 static void child_ended(void *arg, const struct child_end *end)
@@ -380,13 +354,13 @@ static void child_said(void *arg, const char *text, size_t len)
 	j->progress(j->arg, &(struct storage_progress){ .per_cent = j->per_cent });
 }
 
-static int run(struct net_job *j, const char *script, int64_t deadline_us, struct err *ret_err)
+static int run(struct net_job *j, const char *step, int64_t deadline_us, struct err *ret_err)
 {
 	const struct net *n = j->net;
 	bool list = j->work.op == STORAGE_LIST;
 	char port[12];
 	struct tool_file disk;
-	const char *argv[] = { "/bin/sh", "-c", script, "domus-storage", list ? n->server.host : disk.name, list ? port : j->work.file,
+	const char *argv[] = { "/bin/sh", "-c", script, step, list ? n->server.host : disk.name, list ? port : j->work.file,
 			       list ? disk.name : j->work.format, disk.object, j->salt.text, NULL };
 	const struct child_spec spec = { .argv = argv, .said = child_said, .writes = storage_op_writes(j->work.op), .deadline_us = deadline_us };
 
@@ -396,9 +370,9 @@ static int run(struct net_job *j, const char *script, int64_t deadline_us, struc
 }
 
 /* Starts a new job, or takes it back. */
-static int start(struct net_job *j, const char *script, int64_t deadline_us, struct err *ret_err)
+static int start(struct net_job *j, const char *step, int64_t deadline_us, struct err *ret_err)
 {
-	int r = run(j, script, deadline_us, ret_err);
+	int r = run(j, step, deadline_us, ret_err);
 
 	if (r < 0)
 		job_free(j);
@@ -437,7 +411,7 @@ static int net_work(void *ctx, const struct storage_work *w, storage_progress_fn
 	j->work = *w;
 	j->fn.done = done;
 	j->progress = progress;
-	return start(j, export_it, ANY_TIME, ret_err);
+	return start(j, "export", ANY_TIME, ret_err);
 }
 
 static void net_cancel(void *ctx, const void *arg)

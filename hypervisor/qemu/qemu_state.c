@@ -16,24 +16,9 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-/* Empty variables get the firmware's template, its header last: an interrupted copy is made again. */
 static const char script[] =
-	"set -e; vars=$1 template=$2 state=$3 socket=$4 pidfile=$5\n"
-	"fail() { echo \"$*\" >&2; exit 1; }\n"
-	"if [ -n \"$vars\" ]; then\n"
-	"  [ -f \"$template\" ] || fail 'that node has no UEFI firmware: apt-get install ovmf'\n"
-	"  if cmp -s -n 4096 \"$vars\" /dev/zero; then\n"
-	"    for part in 'skip=1 seek=1' count=1; do\n"
-	"      dd if=\"$template\" of=\"$vars\" bs=4096 $part conv=notrunc,fsync status=none\n"
-	"    done\n"
-	"  fi\n"
-	"fi\n"
-	"[ -n \"$state\" ] || exit 0\n"
-	"[ -x " QEMU_SWTPM " ] || fail 'that node has no TPM: apt-get install swtpm'\n"
-	"exec 9>\"$pidfile\"; flock -n 9\n"
-	"exec " QEMU_SWTPM " socket --tpm2 --daemon --terminate --pid \"file=$pidfile\" \\\n"
-	"  --tpmstate \"backend-uri=file://$state,mode=0600\" \\\n"
-	"  --ctrl \"type=unixio,path=$socket,mode=0600\"\n";
+#include <hypervisor/qemu/qemu_state.inc>
+	;
 
 /* The path of @drive's volume; "": the guest has none. */
 static int path_of(const struct domain_args *args, const struct spec_disk *drive, const char **ret,

@@ -2,7 +2,7 @@
  * The backend of replicated pools: each call is a job that runs one script, a creation several. */
 #include "storage/drbd.h"
 
-#include "drbd_scripts.h"
+#include "storage/lvm/lvm_config.h"
 
 #include "base/program.h"
 #include "storage/backend.h"
@@ -120,7 +120,11 @@ static void script_ended(void *ctx, const struct child_end *end)
 	}
 }
 
-static void run(struct job *j, const char *script, const char *first, const char *second,
+static const char script[] =
+#include <storage/drbd/drbd.inc>
+	;
+
+static void run(struct job *j, const char *step, const char *first, const char *second,
 		void (*next)(struct job *))
 {
 	const struct drbd *d = j->pool;
@@ -129,7 +133,7 @@ static void run(struct job *j, const char *script, const char *first, const char
 	const char *argv[] = { "/bin/sh",
 			       "-c",
 			       script,
-			       "sh",
+			       step,
 			       d->helper,
 			       d->pool,
 			       d->group,
@@ -164,19 +168,19 @@ static void run(struct job *j, const char *script, const char *first, const char
 
 static void remove_scratch(struct job *j)
 {
-	run(j, drbd_script_sweep, j->scratch, "", NULL);
+	run(j, "sweep", j->scratch, "", NULL);
 }
 
 static void remove_draft(struct job *j)
 {
-	run(j, drbd_script_remove, "", "", NULL);
+	run(j, "remove", "", "", NULL);
 }
 
 static void undo_creation(void *job)
 {
 	struct job *j = job;
 
-	run(j, drbd_script_sweep, j->scratch, "", remove_draft);
+	run(j, "sweep", j->scratch, "", remove_draft);
 }
 
 static void end_later(void *job)
@@ -197,7 +201,7 @@ static void job_fail(struct job *j, const struct err *err)
 
 static void seal(struct job *j)
 {
-	run(j, drbd_script_seal, "", "", j->scratch[0] ? remove_scratch : NULL);
+	run(j, "seal", "", "", j->scratch[0] ? remove_scratch : NULL);
 }
 
 static void moves_on(void *job, const struct storage_progress *p)
@@ -235,7 +239,7 @@ static void draft(struct job *j)
 		tool_file_sized(j->work.from.path, j->work.from.format, j->work.size, &from);
 	j->work.size = (j->work.size + BLOCK - 1) / BLOCK * BLOCK;
 	moves_on(j, &(struct storage_progress){ 0 });
-	run(j, drbd_script_draft, from.name, from.object, j->image ? write_image : seal);
+	run(j, "draft", from.name, from.object, j->image ? write_image : seal);
 }
 
 static void image_opened(void *job, const struct err *err, uint64_t size, uint64_t need)
@@ -302,9 +306,9 @@ static int drbd_work(void *ctx, const struct storage_work *w, storage_progress_f
 	if (w->op == STORAGE_CREATE)
 		env_defer(&j->pool->site->env, &j->timer, create, j);
 	else if (w->op == STORAGE_REMOVE)
-		run(j, drbd_script_remove, wipes[w->wipe], "", NULL);
+		run(j, "remove", wipes[w->wipe], "", NULL);
 	else
-		run(j, drbd_script_tend, w->link.own, w->link.peer, NULL);
+		run(j, "tend", w->link.own, w->link.peer, NULL);
 	return 0;
 }
 
@@ -323,25 +327,25 @@ static void drbd_cancel(void *ctx, const void *arg)
 static int drbd_list(void *ctx, storage_list_fn *done, void *arg, struct err *ret_err)
 {
 	(void)ret_err;
-	run(job_new(ctx, STORAGE_LIST, (union storage_told){ .list = done }, arg), drbd_script_list,
-	    "", "", NULL);
+	run(job_new(ctx, STORAGE_LIST, (union storage_told){ .list = done }, arg), "list", "", "",
+	    NULL);
 	return 0;
 }
 
 static int drbd_space(void *ctx, storage_space_fn *done, void *arg, struct err *ret_err)
 {
 	(void)ret_err;
-	run(job_new(ctx, STORAGE_SPACE, (union storage_told){ .space = done }, arg),
-	    drbd_script_space, "", "", NULL);
+	run(job_new(ctx, STORAGE_SPACE, (union storage_told){ .space = done }, arg), "space", "",
+	    "", NULL);
 	return 0;
 }
 
-static int run_ticket(struct job *j, const struct ticket *t, const char *script)
+static int run_ticket(struct job *j, const struct ticket *t, const char *step)
 {
 	STRCPY(j->work.volume, t->volume);
 	j->work.copy = t->copy;
 	j->work.size = t->copy.size;
-	run(j, script, "", "", NULL);
+	run(j, step, "", "", NULL);
 	return 0;
 }
 
@@ -350,7 +354,7 @@ static int drbd_map(void *ctx, const struct ticket *t, storage_mapped_fn *done, 
 {
 	(void)ret_err;
 	return run_ticket(job_new(ctx, STORAGE_MAP, (union storage_told){ .mapped = done }, arg), t,
-			  drbd_script_map);
+			  "map");
 }
 
 static int drbd_unmap(void *ctx, const struct ticket *t, storage_done_fn *done, void *arg,
@@ -358,7 +362,7 @@ static int drbd_unmap(void *ctx, const struct ticket *t, storage_done_fn *done, 
 {
 	(void)ret_err;
 	return run_ticket(job_new(ctx, STORAGE_UNMAP, (union storage_told){ .done = done }, arg), t,
-			  drbd_script_unmap);
+			  "unmap");
 }
 
 static int drbd_open(void *helper, const struct pool_conf *conf, const struct storage_site *site,

@@ -3,7 +3,6 @@
 #include "image.h"
 
 #include "image_probe.h"
-#include "image_scripts.h"
 #include "sandbox.h"
 #include "storage/progress.h"
 #include "storage/secrets.h"
@@ -21,65 +20,22 @@
 
 enum image_step { STEP_FETCH, STEP_HEAD, STEP_SUM, STEP_UNPACK, STEP_LIST, STEP_INFO, STEP_CHAIN, STEP_COPY, IMAGE_STEP_MAX };
 
-/*
- * box IN OUT COMMAND: in there IN is /in/image and OUT, unless it is "", /out/image. Root's rights over files are kept, since the
- * image may be anybody's, and there are no other files. It has no network, unless $alone is empty; $more: other options.
- *
- * A file server (NFS, FUSE) goes by the user and ignores those rights. If it refuses nobody, the command keeps the uid 0, and nothing else of root.
- * A command with a network never does: local daemons trust that uid.
- */
-#define BOX \
-	"drop='--regid 65534 --clear-groups --inh-caps=-all,+dac_override --ambient-caps=-all,+dac_override --bounding-set=-all,+dac_override'\n" \
-	"box() {\n" \
-	"	in=$1 out=$2 user=65534; shift 2\n" \
-	"	[ -z \"${alone-yes}\" ] || setpriv --reuid $user $drop sh -c 'true <\"$0\" && { [ -z \"$1\" ] || [ -b \"$1\" ] || true >>\"$1\"; }' \\\n" \
-	"		\"$in\" \"$out\" 2>/dev/null || user=0\n" \
-	"	bwrap ${alone---unshare-net} ${more-} --unshare-pid --unshare-ipc --unshare-uts --unshare-cgroup --die-with-parent --new-session \\\n" \
-	"		--ro-bind /usr /usr --symlink usr/lib /lib --symlink usr/lib64 /lib64 --symlink usr/bin /bin --dev /dev \\\n" \
-	"		--ro-bind \"$in\" /in/image ${out:+--dev-bind \"$out\" /out/image} --chdir / --clearenv --setenv LANG C --setenv PATH /usr/bin \\\n" \
-	"		--cap-drop ALL --cap-add CAP_DAC_OVERRIDE --cap-add CAP_SETUID --cap-add CAP_SETGID --cap-add CAP_SETPCAP \\\n" \
-	"		--seccomp 4 4</proc/self/fd/3 -- \\\n" \
-	"		/usr/bin/prlimit --as=4294967296 --nofile=256 --core=0 --fsize=\"${limit:-unlimited}\" \\\n" \
-	"		/usr/bin/setpriv --reuid $user $drop --no-new-privs -- \"$@\" 3<&-\n" \
-	"}\n"
+static const char script[] =
+#include <storage/image/image.inc>
+	;
 
-/* $2 may become as large as there is room, but for a little. */
-#define LIMIT "limit=$(stat -f -c '%S %a' -- \"$2\" | { read -r s a; echo $((s * a / 100 * 95)); })\n"
-
-/*
- * A copy to a device goes around the host's cache. qemu-img check says 3 of space that is lost in the file, and 63 of kinds that it cannot check.
- * $1 the image, $2 where to, $3 qemu-img's description of the image, $4 the format of the copy, who unpacks it, or a file with passwords, $5 what
- * qemu-img has to know of a device.
- */
 static const struct {
-	const char *what, *script;
+	const char *what, *name;
 	int64_t deadline_us;
 } steps[IMAGE_STEP_MAX] = {
-	/* What it needs to find and to trust a server is there too. It may send us elsewhere, but not to other protocols than the web's. */
-	[STEP_FETCH] = { "fetch", BOX "umask 077; : >\"$2\" || exit 1\n" LIMIT
-				  "alone= more=\n"
-				  "for x in resolv.conf hosts nsswitch.conf ssl; do more=\"$more --ro-bind-try /etc/$x /etc/$x\"; done\n"
-				  "box \"${4:-/dev/null}\" '' /usr/bin/curl -q --netrc-optional --netrc-file /in/image -g -f -L -# --proto =http,https --proto-redir =http,https --max-redirs 8 \\\n"
-				  "	--connect-timeout 30 --speed-limit 1024 --speed-time 120 --url \"$1\" >\"$2\"\n", 7 * 86400 * US_PER_S },
-	[STEP_HEAD] = { "read", "[ -f \"$1\" ] || { echo 'it is not there, or no plain file' >&2; exit 1; }\n"
-				"stat -c %s -- \"$1\" && head -c 4096 -- \"$1\" && tail -c 512 -- \"$1\"\n", 60 * US_PER_S },
-	[STEP_SUM] = { "check", "sha256sum <\"$1\"\n", 86400 * US_PER_S },
-	[STEP_UNPACK] = { "unpack", BOX "umask 077; : >\"$2\" || exit 1\n" LIMIT
-				    "box \"$1\" \"$2\" /bin/sh -c \"$4 -dc </in/image >/out/image\"\n", 86400 * US_PER_S },
-	[STEP_LIST] = { "list", BOX "box \"$1\" '' /usr/bin/tar -tvRf /in/image\n", 600 * US_PER_S },
-	[STEP_INFO] = { "look at", BOX "box \"$1\" '' /usr/bin/qemu-img info --output=json \"$3\" && printf '\\0' || exit 1\n"
-				   "box \"$1\" '' /usr/bin/qemu-img check -q \"$3\" >/dev/null 2>&1\n"
-				   "case $? in 0|3|63) box \"$1\" '' /usr/bin/qemu-img measure --output=json -O qcow2 \"$3\" ;; esac\n"
-				   "printf '\\0'\n"
-				   "stat -f -c '%S %a' -- \"${2%/*}\"\n", 600 * US_PER_S },
-	[STEP_CHAIN] = { "read", BOX "for format in raw qcow2; do\n"
-				 "	box \"$1\" '' /usr/bin/qemu-img measure --output=json -O $format \"$3\" && printf '\\0' || exit 1\n"
-				 "done\n"
-				 "stat -f -c '%S %a' -- \"${2%/*}\"\n", 0 },
-	[STEP_COPY] = { "copy", BOX SCRIPT_WRITE_OUT "umask 077\n"
-				"copy() { box \"$1\" \"$2\" /usr/bin/qemu-img convert -p $5 -O \"$4\" \"$3\" /out/image; }\n"
-				"if [ -n \"$5\" ]; then copy \"$1\" \"$2\" \"$3\" \"$4\" \"$5 -t none -W -m 8\"\n"
-				"else : >\"$2\" && write_out \"$2\" copy \"$@\"; fi && sync -- \"$2\"\n", 7 * 86400 * US_PER_S },
+	[STEP_FETCH] = { "fetch", "fetch", 7 * 86400 * US_PER_S },
+	[STEP_HEAD] = { "read", "head", 60 * US_PER_S },
+	[STEP_SUM] = { "check", "sum", 86400 * US_PER_S },
+	[STEP_UNPACK] = { "unpack", "unpack", 86400 * US_PER_S },
+	[STEP_LIST] = { "list", "list", 600 * US_PER_S },
+	[STEP_INFO] = { "look at", "info", 600 * US_PER_S },
+	[STEP_CHAIN] = { "read", "chain", 0 },
+	[STEP_COPY] = { "copy", "copy", 7 * 86400 * US_PER_S },
 };
 
 struct image {
@@ -164,7 +120,7 @@ static int run(struct image *i, enum image_step step, const char *target, const 
 	_cleanup_(mem_freep) char *name = name_of(i);
 	/* What is not written to a raw device keeps what stood there; a qcow2 was made on it just now. */
 	const char *known = !device ? "" : strcmp(format, "qcow2") ? "-n" : "-n --target-is-zero";
-	const char *argv[] = { "/bin/sh", "-c", steps[step].script, "domus-image", i->path, target, name, format, known, NULL };
+	const char *argv[] = { "/bin/sh", "-c", script, steps[step].name, i->path, target, name, format, known, NULL };
 	int filter = sandbox_filter(step == STEP_FETCH), r;
 	struct child_spec spec = { .argv = argv, .fds = &filter, .n_fds = 1, .deadline_us = i->inside[0] ? 0 : steps[step].deadline_us, .said = said, .writes = true };
 

@@ -64,8 +64,9 @@ static void swept(void *arg, const struct child_end *end)
 /* Large files take their time to go. What agents have left that died over an import goes too, a day later. */
 static void sweep_scratch(const struct lvm_job *j)
 {
-	static const char script[] = "rm -f -- \"$1\" \"$1\".*\n"
-				     "exec find /var/tmp -maxdepth 1 -type f -name 'domus-*.unpacked*' -mmin +1440 -delete\n";
+	static const char script[] =
+#include <storage/lvm/lvm_sweep.inc>
+		;
 	const char *words[] = { "/bin/sh", "-c", script, "domus-storage", j->scratch, NULL };
 	const struct child_spec spec = { .argv = words, .deadline_us = CHANGE_US };
 	const struct children *c = j->lvm->site->children;

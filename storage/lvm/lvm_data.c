@@ -2,7 +2,6 @@
  * Steps of the `lvm` backend that read or write what volumes hold, on devices that are mapped for that. */
 #include "lvm_priv.h"
 #include "storage/image/image_probe.h"
-#include "storage/image/image_scripts.h"
 #include "storage/tool_file.h"
 
 #include <inttypes.h>
@@ -272,36 +271,35 @@ static int settle_begin(struct lvm_job *j, struct err *ret_err)
 				  : lvm_run(j, (const char *[]){ "/bin/sync", "--", link, NULL }, LOOK_US, ret_err);
 }
 
+static const char steps[] =
+#include <storage/lvm/lvm_data.inc>
+	;
+
 /* $1: the device, $2: the snapshot's name. */
-static int script(struct lvm_job *j, const char *text, struct err *ret_err)
+static int script(struct lvm_job *j, const char *step, struct err *ret_err)
 {
 	char link[STORAGE_PATH_MAX];
 
 	lvm_link(j->lvm, j->on->name, link);
 	return lvm_run(j,
-		       (const char *[]){ "/bin/sh", "-c", text, "domus-storage", link, j->work.name,
+		       (const char *[]){ "/bin/sh", "-c", steps, step, link, j->work.name,
 					 NULL },
 		       LOOK_US, ret_err);
 }
-
-#define ARGS "f=$1 name=$2\n"
 
 static int keep_begin(struct lvm_job *j, struct err *ret_err)
 {
 	struct source s = { .format = "raw" };
 
 	if (lvm_is_image(j->on))
-		return script(j,
-			      ARGS SCRIPT_DROP
-			      "drop; exec qemu-img snapshot -q -c \"s-$name\" -- \"$f\"\n",
-			      ret_err);
+		return script(j, "snapshot", ret_err);
 	lvm_link(j->lvm, j->on->name, s.file.name);
 	return convert(j, &s, &j->parts[LVM_OTHER], ret_err);
 }
 
 static int forget_begin(struct lvm_job *j, struct err *ret_err)
 {
-	return lvm_is_image(j->on) ? script(j, ARGS SCRIPT_DROP "drop\n", ret_err) : 0;
+	return lvm_is_image(j->on) ? script(j, "drop", ret_err) : 0;
 }
 
 static int revert_begin(struct lvm_job *j, struct err *ret_err)
@@ -309,8 +307,7 @@ static int revert_begin(struct lvm_job *j, struct err *ret_err)
 	struct source s = { .format = "raw" };
 
 	if (lvm_is_image(j->on))
-		return script(j, ARGS "exec qemu-img snapshot -q -a \"s-$name\" -- \"$f\"\n",
-			      ret_err);
+		return script(j, "revert", ret_err);
 	lvm_link(j->lvm, j->parts[LVM_OTHER].name, s.file.name);
 	return convert(j, &s, j->on, ret_err);
 }
@@ -319,8 +316,7 @@ static int revert_begin(struct lvm_job *j, struct err *ret_err)
 static int read_size_begin(struct lvm_job *j, struct err *ret_err)
 {
 	return lvm_is_image(j->on)
-		       ? script(j, ARGS "exec od -An -tu8 --endian=big -j24 -N8 -- \"$f\"\n",
-				ret_err)
+		       ? script(j, "size", ret_err)
 		       : 0;
 }
 
@@ -345,16 +341,14 @@ static int resize_begin(struct lvm_job *j, struct err *ret_err)
 
 /* ---- out ---- */
 
-#define EXPORT_ARGS "f=$1 e=$2 file=$3 format=$4 salt=$5\n"
-
-static int export_script(struct lvm_job *j, const char *text, int64_t deadline_us,
+static int export_script(struct lvm_job *j, const char *step, int64_t deadline_us,
 			 struct err *ret_err)
 {
 	char link[STORAGE_PATH_MAX];
 
 	lvm_link(j->lvm, j->work.volume, link);
 	return lvm_run(j,
-		       (const char *[]){ "/bin/sh", "-c", text, "domus-storage", link,
+		       (const char *[]){ "/bin/sh", "-c", steps, step, link,
 					 format_of(&j->parts[LVM_SELF]), j->work.file,
 					 j->work.format, j->salt.text, NULL },
 		       deadline_us, ret_err);
@@ -363,13 +357,13 @@ static int export_script(struct lvm_job *j, const char *text, int64_t deadline_u
 static int export_begin(struct lvm_job *j, struct err *ret_err)
 {
 	j->salt = storage_salt(&j->lvm->site->env);
-	return export_script(j, EXPORT_ARGS SCRIPT_EXPORT, ANY_TIME, ret_err);
+	return export_script(j, "export", ANY_TIME, ret_err);
 }
 
 static int unexport_begin(struct lvm_job *j, struct err *ret_err)
 {
 	return j->salt.text[0]
-		       ? export_script(j, EXPORT_ARGS SCRIPT_UNEXPORT, TIDY_US, ret_err)
+		       ? export_script(j, "unexport", TIDY_US, ret_err)
 		       : 0;
 }
 

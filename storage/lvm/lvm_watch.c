@@ -101,28 +101,9 @@ static int sweep_ended(struct lvm_job *j, const struct child_end *end, struct er
 	return 1;
 }
 
-/*
- * Prints each disk, how many paths it has, and how many of those are lost. A disk with several paths is a device of multipath, which knows which of them
- * have failed; the kernel knows which are off.
- */
 static const char paths[] =
-	"/sbin/lvm pvs --config '" LVM_CONFIG "' --driverloaded n --noheadings -o pv_name -S \"vg_name=$1\" |\n"
-	"while read -r disk; do\n"
-	"	name=$(readlink -f \"$disk\") all=0 lost=0\n"
-	"	name=/sys/class/block/${name##*/}\n"
-	"	for state in \"$name\"/slaves/*/device/state \"$name\"/device/state "
-	"\"$name\"/../device/state; do\n"
-	"		[ -r \"$state\" ] || continue\n"
-	"		all=$((all + 1))\n"
-	"		[ \"$(cat \"$state\")\" = running ] || lost=$((lost + 1))\n"
-	"	done\n"
-	"	if [ -d \"$name/dm\" ]; then\n"
-	"		failed=$(/sbin/dmsetup status --target multipath \"$(cat "
-	"\"$name/dm/name\")\" | grep -o ' [0-9]*:[0-9]* F' | wc -l)\n"
-	"		[ \"$failed\" -le \"$lost\" ] || lost=$failed\n"
-	"	fi\n"
-	"	echo \"$disk $all $lost\"\n"
-	"done\n";
+#include <storage/lvm/lvm_paths.inc>
+	;
 
 static int paths_begin(struct lvm_job *j, struct err *ret_err)
 {

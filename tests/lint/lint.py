@@ -128,7 +128,7 @@ def check_shell(paths):
     """Shell scripts satisfy shellcheck."""
     if not paths:
         return []
-    done = subprocess.run(["shellcheck", "-f", "gcc", *paths], stdout=subprocess.PIPE, text=True,
+    done = subprocess.run(["shellcheck", "-x", "-f", "gcc", *paths], stdout=subprocess.PIPE, text=True,
                           check=False)
     return done.stdout.splitlines() if done.returncode else []
 

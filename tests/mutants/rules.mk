@@ -19,7 +19,7 @@ lint: check-mutants
 MUTANT_FILES = $(patsubst $(TREE)/%,%,$(shell find $(TREE) -name '*.c'))
 room_of = $(strip $(foreach r,$(ROOMS),$(if $(filter $($r.dir)/ $($r.inner:%=$($r.dir)/%/),$(dir $1)),$r)))
 mutant_compile = $(CC) $(STRICT_CFLAGS) $(CFLAGS) $($(call room_of,$1).cflags) -O1 -g0 -w -iquote $(dir $1) \
-	-I$(B)/include/$(call room_of,$1) $(call pkg_cflags,$(sort $($(call room_of,$1).pkg))) -c -o $(TREE)/$(subst /,.,$1).o $(TREE)/$1
+	-I$(B)/include/$(call room_of,$1) -I$(B)/made $(call pkg_cflags,$(sort $($(call room_of,$1).pkg))) -c -o $(TREE)/$(subst /,.,$1).o $(TREE)/$1
 mutant-sim: private LINK = $(domus-sim.may)
 mutant-sim:
 	$(Q)$(foreach f,$(MUTANT_FILES),$(call mutant_compile,$f) &&) true

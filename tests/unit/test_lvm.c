@@ -229,7 +229,7 @@ static void test_snapshots(void **state)
 	assert_string_equal(buf_cstr(&f->story), "pvs\n");
 	w.in_use = false;
 	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(VOLUME(IMAGE)), { 0 } }), 0);
-	assert_string_equal(buf_cstr(&f->story), "pvs\n" MAP "/bin/sh domus-storage /dev/domus/p/v s\n" UNMAP);
+	assert_string_equal(buf_cstr(&f->story), "pvs\n" MAP "/bin/sh snapshot /dev/domus/p/v s\n" UNMAP);
 	w.op = STORAGE_REVERT;
 	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(VOLUME("")), REPORTS(GROUP), { 0 } }), -ENODATA);
 	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(VOLUME("")), REPORTS(REPORT(ROW("v+s", "domus.size=4194304", ""))), REPORTS(VOLUME("")),

@@ -376,8 +376,7 @@ static int fake_spawn(void *ctx, const struct child_spec *spec, child_done_fn *d
 	assert_true(k->n < 2);
 	assert_true(spec->deadline_us > 0);
 	STRCPY(k->temp[k->n], spec->argv[7]);
-	k->removes[k->n] = strstr(spec->argv[2], "qemu-img") == NULL &&
-			   strstr(spec->argv[2], "rm -f -- \"$t\"");
+	k->removes[k->n] = !strcmp(spec->argv[3], "clean");
 	k->n++;
 	k->done = done;
 	k->arg = arg;

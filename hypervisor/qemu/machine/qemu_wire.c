@@ -10,38 +10,13 @@
 
 #define DEADLINE_US (20 * US_PER_S)
 
-/* The tap is down while it is in the bridge's default VLAN. */
 static const char wire_script[] =
-	"set -e; PATH=$PATH:/usr/sbin:/sbin; tap=$1 bridge=$2 vlan=$3 mbit=$4 ifb=dif${1#dom}\n"
-	"fail() { echo \"$*\" >&2; exit 1; }\n"
-	"about=$(ip -d link show dev $bridge 2>/dev/null) ||\n"
-	"  fail \"that node has no bridge $bridge\"\n"
-	"case $vlan/$about in 0/* | *'vlan_filtering 1'*) ;;\n"
-	"  *) fail \"$bridge knows no VLANs: ip link set $bridge type bridge vlan_filtering 1\"\n"
-	"esac\n"
-	"mtu=${about#* mtu }\n"
-	"ip link set dev $tap down nomaster\n"
-	"ip link set dev $tap mtu ${mtu%% *} master $bridge\n"
-	"if [ $vlan != 0 ]; then\n"
-	"  usual=${about#* vlan_default_pvid }\n"
-	"  bridge vlan del dev $tap vid ${usual%% *} 2>/dev/null || [ ${usual%% *} = 0 ]\n"
-	"  bridge vlan add dev $tap vid $vlan pvid untagged\n"
-	"fi\n"
-	"ip link set dev $tap up\n"
-	"for old in root ingress; do tc qdisc del dev $tap $old 2>/dev/null || :; done\n"
-	"ip link del dev $ifb 2>/dev/null || :\n"
-	"[ $mbit != 0 ] || exit 0\n"
-	"ip link add name $ifb up type ifb\n"
-	"for way in $tap $ifb; do\n"
-	"  tc qdisc add dev $way root tbf rate ${mbit}mbit burst $((70 + mbit))k latency 50ms\n"
-	"done\n"
-	"tc qdisc add dev $tap ingress\n"
-	"tc filter add dev $tap parent ffff: protocol all u32 match u32 0 0 \\\n"
-	"  action mirred egress redirect dev $ifb\n";
+#include <hypervisor/qemu/machine/qemu_wire.inc>
+	;
 
 const char qemu_unwire_script[] =
-	"PATH=$PATH:/usr/sbin:/sbin; ifb=dif${1#dom}\n"
-	"for slot in 0 1 2 3 4 5 6 7; do ip link del dev ${ifb%?}$slot; done\n";
+#include <hypervisor/qemu/machine/qemu_unwire.inc>
+	;
 
 int qemu_wire(struct domain *d, const struct spec_nic *nic, child_done_fn *done,
 	      struct child **ret_child, struct err *ret_err)

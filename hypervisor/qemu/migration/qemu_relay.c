@@ -14,11 +14,9 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-/* The relay runs as the guest's user, and ends with its one client or with the agent. */
 static const char script[] =
-	"home=$1 user=$2; shift 2; cd \"$home\" 2>/dev/null\n"
-	"LISTEN_FDS=1 LISTEN_PID=$$ exec /usr/bin/setpriv --no-new-privs --pdeathsig KILL \\\n"
-	"  ${user:+--reuid $user --regid $user --clear-groups} \"$@\"\n";
+#include <hypervisor/qemu/migration/qemu_relay.inc>
+	;
 
 static void ended(void *ctx, const struct child_end *end)
 {

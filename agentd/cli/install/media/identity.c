@@ -3,5 +3,5 @@
 #include "identity.h"
 
 const char identity_installer[] =
-#include <identity.inc>
+#include <agentd/cli/install/media/identity.inc>
 	;

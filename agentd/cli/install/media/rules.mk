@@ -7,8 +7,5 @@ media.pkg := jansson libcrypto libcrypt
 media.adapters := %
 media.units := answers login iso
 
-$(B)/obj/agentd/cli/install/media/identity.o: $(B)/made/agentd/cli/install/media/identity.inc
-$(B)/obj/agentd/cli/install/media/identity.o: private MADE_CFLAGS := -I$(B)/made/agentd/cli/install/media
-$(B)/made/agentd/cli/install/media/identity.inc: agentd/cli/install/media/identity.sh
-	@mkdir -p $(@D)
-	$(Q)sed 's/[\\"]/\\&/g; s/.*/"&\\n"/' $< >$@
+# People read this script.
+$(B)/made/agentd/cli/install/media/identity.inc: WHOLE := 1
