@@ -102,9 +102,6 @@ struct command {
  */
 uint32_t command_level(const struct command *c);
 
-/* The key of a field that @c has and its kind does not name; NULL: none. */
-const char *command_stray(const struct command *c);
-
 /* Whether commands of this kind have that field. */
 bool command_names(enum command_kind kind, const char *field);
 

@@ -55,17 +55,15 @@ int64_t ha_half_wait_us(const struct model *m, const struct ha_conf *conf, uint3
 /* The wait after so many failed tries to fence a node; at most 30 s. */
 int64_t ha_fence_retry_us(uint32_t attempts);
 
+struct planner;
 /*
  * Called by the leader, whenever the model has changed and all that it ordered before is
  * applied, and at again_us. Pure: the same model and time give the same commands, byte for byte,
  * on every machine.
- */
-void ha_step(const struct model *m, const struct ha_conf *conf, int64_t now_us, struct ha_out *out);
-/*
- * The same, for one who decides again and again: @kept is the planner's index, which then costs only what has changed since. NULL at
+ *
+ * @kept is the planner's index, which costs only what has changed since the last call. NULL at
  * first; the caller frees it (planner_free) before the model goes.
  */
-struct planner;
-void ha_step_warm(const struct model *m, const struct ha_conf *conf, struct planner **kept, int64_t now_us, struct ha_out *out);
+void ha_step(const struct model *m, const struct ha_conf *conf, struct planner **kept, int64_t now_us, struct ha_out *out);
 
 #endif

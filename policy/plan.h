@@ -67,9 +67,6 @@ void plan_obey(struct planner *p, struct plan *ret);
  */
 uint32_t plan_refuge(struct planner *p, const char *guest, bool anew);
 
-/* What follows when these nodes fail together, and are proven off. */
-void plan_fail(struct planner *p, const uint32_t *nodes, size_t n, struct plan *ret);
-
 /*
  * How much the loads of the open nodes differ, in per mille; and up to @max migrations, each of which lowers what its guest costs by
  * more than @gain per mille (and more than rules say that leaving its node costs). So no guest goes back and forth: that would have to

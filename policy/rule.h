@@ -50,8 +50,6 @@ bool set_has(const struct set *s, const struct subject *who);
  * not known.
  */
 void set_prefix(const struct set *s, char ret[static RULE_NAME_MAX]);
-/* Written alike. Both may be NULL; of groups the names are compared. */
-bool set_equal(const struct set *a, const struct set *b);
 
 /*
  * Guests and nodes come and go, so two rules of a kind may come to say different things of one: then the one that stands first holds
@@ -124,9 +122,6 @@ struct rule {
 	enum rule_then then;
 	struct window window;
 };
-
-/* Written alike, lines aside. */
-bool rule_equal(const struct rule *a, const struct rule *b);
 
 struct rules {
 	VEC(struct rule) v;		/* in the order of the text */

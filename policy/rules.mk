@@ -18,7 +18,7 @@ MANUALS += policy/lang/rules.5.scd
 # A model, a leader that decides, and a test that plays everybody else.
 ROOMS += arena
 arena.dir := tests/unit/arena
-arena.may := base policy kit
+arena.may := base policy kit crowd
 arena.pkg := cmocka
 arena.adapters := %
 $(foreach t,model model_json apply apply_change guest_states node_states ha_exit lost_node ha_move sets planner plan capacity ha ha_rules ha_served ha_ruled \
@@ -35,6 +35,9 @@ test_copies.may := arena
 
 policy.units += manager
 test_manager.may := arena
+
+test_set.may := crowd
+test_rules_print.may := crowd
 
 # Models of any size, and rules for them.
 ROOMS += crowd

@@ -115,7 +115,7 @@ void decide_turn(struct engine *e)
 		return;
 	e->look = false;
 	now = time_now(e);
-	ha_step_warm(state_model(e->state), &e->conf.ha, &e->planner, now, &out);
+	ha_step(state_model(e->state), &e->conf.ha, &e->planner, now, &out);
 	propose_all(e, &out);
 	if (!out.commands.n && out.again_us != INT64_MAX)
 		env_timer(&e->parts.env, &e->decide_again, out.again_us - now, decide_soon, e);

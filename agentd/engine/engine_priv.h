@@ -93,7 +93,7 @@ struct engine {
 	message_queue queue[LEDGER_CLASS_MAX];
 	VEC(struct waiter) waiters;	/* by their numbers */
 	VEC(struct command_id) deciding;	/* policy's commands that are not yet applied: it decides nothing before they are */
-	struct planner *planner;	/* what policy knows of the model, from one decision to the next (ha_step_warm); NULL: nothing yet */
+	struct planner *planner;	/* what policy knows of the model, from one decision to the next (ha_step); NULL: nothing yet */
 	bool look;			/* the model has changed, or its time has come, since policy looked last */
 	bool refused;			/* one of them was: policy waits a little before it decides anew */
 	struct command_id facts;	/* the report of this node's facts under way; node 0: none */

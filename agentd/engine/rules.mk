@@ -16,7 +16,7 @@ test_engine_explore.may := world worldkit explore
 # These tests count calls.
 engine.units += scale
 test_scale.may := world worldkit arena crowd outline
-$(B)/unit/test_scale: private override LDFLAGS += -Wl,--wrap=map_next,--wrap=model_apply,--wrap=ha_step_warm,--wrap=exec_sync
+$(B)/unit/test_scale: private override LDFLAGS += -Wl,--wrap=map_next,--wrap=model_apply,--wrap=ha_step,--wrap=exec_sync
 engine.units += beat
 test_beat.may := world worldkit
 $(B)/unit/test_beat: private override LDFLAGS += -Wl,--wrap=ledger_tick

@@ -66,15 +66,7 @@ static void decide(struct ha_round *r)
 	vec_free(&r->node_rules);
 }
 
-void ha_step(const struct model *m, const struct ha_conf *conf, int64_t now_us, struct ha_out *out)
-{
-	struct planner *planner = NULL;
-
-	ha_step_warm(m, conf, &planner, now_us, out);
-	planner_free(planner);
-}
-
-void ha_step_warm(const struct model *m, const struct ha_conf *conf, struct planner **kept, int64_t now_us, struct ha_out *out)
+void ha_step(const struct model *m, const struct ha_conf *conf, struct planner **kept, int64_t now_us, struct ha_out *out)
 {
 	struct ha_round r = { .m = m, .conf = conf, .now = now_us, .out = out, .kept = kept };
 

@@ -45,21 +45,6 @@ static const char *const rule_then_names[RULE_THEN_MAX] = {
 };
 TABLE_DEFINE(rule_then, enum rule_then, RULE_THEN_MAX)
 
-static bool window_equal(const struct window *a, const struct window *b)
-{
-	return a->days == b->days && a->from_min == b->from_min && a->to_min == b->to_min &&
-	       strcmp(a->tz_name, b->tz_name) == 0 && strcmp(a->tz, b->tz) == 0;
-}
-
-bool rule_equal(const struct rule *a, const struct rule *b)
-{
-	return a->kind == b->kind && strcmp(a->name, b->name) == 0 && set_equal(a->guests, b->guests) &&
-	       set_equal(a->after, b->after) && set_equal(a->nodes, b->nodes) && strcmp(a->topology, b->topology) == 0 &&
-	       a->weight == b->weight && a->count == b->count && a->per_node == b->per_node && a->percent == b->percent &&
-	       a->mib_per_s == b->mib_per_s && a->number == b->number && a->seconds == b->seconds && a->until == b->until &&
-	       a->then == b->then && window_equal(&a->window, &b->window);
-}
-
 uint32_t rules_level(const struct rules *r)
 {
 	for (size_t i = 0; r && i < r->v.n; i++)

@@ -175,23 +175,6 @@ void set_prefix(const struct set *s, char ret[static RULE_NAME_MAX])
 		any_prefix(s, ret);
 }
 
-static bool same_but_parts(const struct set *a, const struct set *b)
-{
-	return a->kind == b->kind && a->op == b->op && strcmp(a->text, b->text) == 0 && fact_equal(&a->value, &b->value);
-}
-
-bool set_equal(const struct set *a, const struct set *b)
-{
-	for (; a && b; a = a->b, b = b->b) {
-		if (!same_but_parts(a, b))
-			return false;
-		/* A group's definition is looked at where it stands. */
-		if (a->kind != SET_GROUP && !set_equal(a->a, b->a))
-			return false;
-	}
-	return !a && !b;
-}
-
 void set_free(struct set *s)
 {
 	while (s) {

@@ -192,25 +192,6 @@ bool command_names(enum command_kind kind, const char *field)
 	return is_named(kinds[kind].fields, field);
 }
 
-static const char *stray_in(const struct record_type *type, const struct command *c, const char *fields)
-{
-	for (size_t i = 0; i < type->n; i++)
-		if (!field_is_zero(&type->fields[i], c) && !is_named(fields, type->fields[i].key))
-			return type->fields[i].key;
-	return NULL;
-}
-
-const char *command_stray(const struct command *c)
-{
-	struct command rest = *c;
-	const char *fields = kinds[c->kind].fields, *stray;
-
-	rest.reason[0] = '\0';
-	rest.as_of = 0;
-	stray = stray_in(&command_record, &rest, fields);
-	return stray ? stray : stray_in(&command_lists, c, fields);
-}
-
 void command_free(struct command *c)
 {
 	if (c->guest)

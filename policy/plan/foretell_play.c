@@ -276,7 +276,7 @@ static bool decide(struct play *p)
 	struct command *c;
 	bool any;
 
-	ha_step_warm(p->m, p->conf, &p->planner, p->now_us, &out);
+	ha_step(p->m, p->conf, &p->planner, p->now_us, &out);
 	vec_each(c, &out.commands) {
 		size_t before = p->out->steps.n;
 

@@ -413,11 +413,3 @@ void plan_loss(struct planner *p, const numbers *nodes, bool still, struct plan 
 	vec_free(&victims);
 	vec_free(&closed);
 }
-
-void plan_fail(struct planner *p, const uint32_t *nodes, size_t n, struct plan *ret)
-{
-	numbers lost = number_nodes(p, nodes, n);
-
-	plan_loss(p, &lost, false, ret);
-	vec_free(&lost);
-}

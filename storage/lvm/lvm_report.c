@@ -254,15 +254,6 @@ int lvm_volume_of(const json_t *report, const char *name, struct lvm_volume *ret
 	return r;
 }
 
-int lvm_volume_in(const char *text, size_t len, const char *name, struct lvm_volume *ret, struct err *ret_err)
-{
-	json_t *report = json_loadb(text, len, JSON_REJECT_DUPLICATES, NULL);
-	int r = lvm_volume_of(report, name, ret, ret_err);
-
-	json_decref(report);
-	return r;
-}
-
 void lvm_volume_clear(struct lvm_volume *v)
 {
 	vec_free(&v->pieces);

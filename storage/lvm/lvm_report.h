@@ -24,7 +24,7 @@
 #define LVM_TAG_BASE   "domus.base="
 #define LVM_TAG_OWNER  "domus.owner="
 
-/* The options by which lvm reports what lvm_volume_in reads: `lvm pvs --segments` with these. */
+/* The options by which lvm reports what lvm_volume_of reads: `lvm pvs --segments` with these. */
 #define LVM_VOLUME_FIELDS \
 	"pv_major,pv_minor,pe_start,vg_extent_size,vg_uuid,vg_lock_type,lv_name,lv_uuid,lv_size," \
 	"lv_tags,segtype,seg_start_pe,pvseg_start,pvseg_size"
@@ -65,9 +65,6 @@ struct lvm_volume {
  * -ENOTSUP: another kind of volume than ours; -EBADMSG: no such report. @ret is to be
  * cleared after success only. No volume is called "": that asks for the group alone.
  */
-int lvm_volume_in(const char *text, size_t len, const char *name, struct lvm_volume *ret,
-		  struct err *ret_err);
-/* The same, of a report that was read already. */
 int lvm_volume_of(const json_t *report, const char *name, struct lvm_volume *ret, struct err *ret_err);
 void lvm_volume_clear(struct lvm_volume *v);
 

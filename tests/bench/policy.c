@@ -11,6 +11,7 @@
  *	domus-bench-policy forecast NODES GUESTS NEEDS	the loss of one node under a balance rule; each guest has NEEDS needs
  *	domus-bench-policy failover NODES GUESTS CIB	one node lost, from nothing; the same cluster is written to the file CIB */
 #include "crowd/crowd.h"
+#include "crowd/asking.h"
 #include "policy/foretell.h"
 #include "policy/ha.h"
 #include "policy/plan.h"
@@ -124,9 +125,9 @@ static double decide(struct model *m, const char *name, struct planner **kept)
 	double began = now_us(), took;
 
 	if (kept)
-		ha_step_warm(m, &ha_conf_default, kept, 0, &out);
+		ha_step(m, &ha_conf_default, kept, 0, &out);
 	else
-		ha_step(m, &ha_conf_default, 0, &out);
+		ha_step_cold(m, &ha_conf_default, 0, &out);
 	took = now_us() - began;
 	if (out.commands.n != 1 || out.commands.v[0].kind != CMD_GUEST_START || strcmp(out.commands.v[0].name, name) != 0)
 		exit(1);
@@ -311,14 +312,14 @@ static void failover(uint32_t nodes, uint32_t guests, const char *path)
 }
 
 /* The linker sends each decision of a forecast through here. */
-__typeof__(ha_step_warm) __real_ha_step_warm, __wrap_ha_step_warm;
+__typeof__(ha_step) __real_ha_step, __wrap_ha_step;
 static double longest_decision_us;
 
-void __wrap_ha_step_warm(const struct model *m, const struct ha_conf *conf, struct planner **kept, int64_t at_us, struct ha_out *out)
+void __wrap_ha_step(const struct model *m, const struct ha_conf *conf, struct planner **kept, int64_t at_us, struct ha_out *out)
 {
 	double began = now_us(), took;
 
-	__real_ha_step_warm(m, conf, kept, at_us, out);
+	__real_ha_step(m, conf, kept, at_us, out);
 	took = now_us() - began;
 	if (took > longest_decision_us)
 		longest_decision_us = took;

@@ -18,7 +18,7 @@ domus-bench-storage.main := tests/bench/storage.c
 domus-bench-storage.may := base storage
 domus-bench-policy.main := tests/bench/policy.c
 domus-bench-policy.may := base policy crowd
-$(B)/bin/domus-bench-policy: private override LDFLAGS += -Wl,--wrap=ha_step_warm
+$(B)/bin/domus-bench-policy: private override LDFLAGS += -Wl,--wrap=ha_step
 
 # A make of its own: what the lab needs is not known yet where this is read.
 bench-agent:

@@ -15,13 +15,14 @@ static void must(bool right)
 
 static void volume(const char *text, size_t len)
 {
+	json_auto_t *report = json_loadb(text, len, JSON_REJECT_DUPLICATES, NULL);
 	struct buf table = { 0 };
 	struct lvm_volume v;
 	struct err err = { 0 };
 	uint64_t end = 0;
 	const struct lvm_piece *p;
 
-	if (lvm_volume_in(text, len, "a", &v, &err) < 0) {
+	if (lvm_volume_of(report, "a", &v, &err) < 0) {
 		must(err.code < 0 && err.text[0]);
 		return;
 	}

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Fuzzing the policy language. */
 #include "fuzz/fuzz.h"
+#include "crowd/asking.h"
 
 #include "policy/lang/lang.h"
 #include "policy/window.h"

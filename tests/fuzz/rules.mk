@@ -4,7 +4,8 @@
 #	make fuzz [FUZZ_SECONDS=60] [SEED=n]
 ROOMS += fuzz
 fuzz.dir := tests/fuzz
-fuzz.may := base policy storage
+fuzz.may := base policy storage crowd
+fuzz.pkg := jansson
 fuzz.units := fuzz
 
 FUZZ_SECONDS ?= 60

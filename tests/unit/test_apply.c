@@ -3,6 +3,7 @@
  * changed is refused by all alike. The arena checks after each refusal that nothing has changed
  * and that there is a sentence. */
 #include "kit/kit.h"
+#include "crowd/asking.h"
 
 #include "arena/arena.h"
 
@@ -538,7 +539,7 @@ static void test_stale_reads(void **state)
 	(void)state;
 	arena_define(a, "web1", 64);
 	arena_want(a, "web1", DESIRED_RUNNING);
-	ha_step(a->m, &a->conf, a->now, &out);
+	ha_step_cold(a->m, &a->conf, a->now, &out);
 	assert_int_equal(out.commands.n, 1);
 	c = &out.commands.v[0];
 	assert_int_equal(c->kind, CMD_GUEST_START);

@@ -2,6 +2,7 @@
  * Policy as a whole: golden scenarios, the same bytes for the same input, and chaos in which no
  * guest may be active twice. */
 #include "kit/kit.h"
+#include "crowd/asking.h"
 
 #include "arena/arena.h"
 #include "arena/chaos.h"
@@ -171,8 +172,8 @@ static void test_step_is_pure(void **state)
 	arena_want(a, "web2", DESIRED_RUNNING);
 	arena_open(a, N(2) | N(3), N(2) | N(3));
 	model_json(a->m, &before);
-	ha_step(a->m, &a->conf, a->now, &one);
-	ha_step(a->m, &a->conf, a->now, &two);
+	ha_step_cold(a->m, &a->conf, a->now, &one);
+	ha_step_cold(a->m, &a->conf, a->now, &two);
 	model_json(a->m, &after);
 	assert_string_equal(buf_cstr(&before), buf_cstr(&after));
 	assert_int_equal(one.commands.n, 2);
@@ -201,7 +202,7 @@ static void test_one_round_counts_itself(void **state)
 		arena_define(a, name, 500);
 		arena_want(a, name, DESIRED_RUNNING);
 	}
-	ha_step(a->m, &a->conf, a->now, &out);
+	ha_step_cold(a->m, &a->conf, a->now, &out);
 	assert_int_equal(out.commands.n, 4);
 	assert_int_equal(out.commands.v[0].node, 1);
 	assert_int_equal(out.commands.v[1].node, 2);
@@ -235,7 +236,7 @@ static void test_rest(void **state)
 
 	(void)state;
 	arena_run(a, "web1", 64, 1);
-	ha_step(a->m, &a->conf, a->now, &out);
+	ha_step_cold(a->m, &a->conf, a->now, &out);
 	assert_int_equal(out.commands.n, 0);
 	assert_true(out.again_us == INT64_MAX);
 	ha_out_free(&out);

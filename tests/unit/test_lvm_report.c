@@ -21,7 +21,8 @@
 static int read_volume(const char *text, const char *name, struct lvm_volume *ret)
 {
 	struct err err = { 0 };
-	int r = lvm_volume_in(text, strlen(text), name, ret, &err);
+	json_auto_t *report = json_loads(text, JSON_REJECT_DUPLICATES, NULL);
+	int r = lvm_volume_of(report, name, ret, &err);
 
 	assert_int_equal(err.code, r);
 	return r;

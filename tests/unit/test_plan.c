@@ -2,6 +2,7 @@
  * Plans: no hard rule is broken and no node gives away more than it has, at any step; who has to move moves, and as few others as can
  * be. On thousands of small clusters, each checked by asking every rule of every guest. */
 #include "kit/kit.h"
+#include "crowd/asking.h"
 
 #include "crowd/verify.h"
 

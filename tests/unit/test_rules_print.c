@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What is printed is read as the same rules again: for rules of all kinds, drawn at random. */
 #include "kit/kit.h"
+#include "crowd/asking.h"
 
 #include "policy/lang/lang.h"
 

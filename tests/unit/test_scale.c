@@ -22,7 +22,7 @@ static size_t all_steps, steps;
 #define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
 WRAP(map_next);
 WRAP(model_apply);
-WRAP(ha_step_warm);
+WRAP(ha_step);
 WRAP(exec_sync);
 
 void *__wrap_map_next(const struct map *m, struct map_iter *it)
@@ -41,12 +41,12 @@ int __wrap_model_apply(struct model *m, const struct apply_at *at, const struct 
 	return rc;
 }
 
-void __wrap_ha_step_warm(const struct model *m, const struct ha_conf *conf, struct planner **kept,
-			 int64_t now_us, struct ha_out *out)
+void __wrap_ha_step(const struct model *m, const struct ha_conf *conf, struct planner **kept,
+		    int64_t now_us, struct ha_out *out)
 {
 	size_t before = all_steps;
 
-	__real_ha_step_warm(m, conf, kept, now_us, out);
+	__real_ha_step(m, conf, kept, now_us, out);
 	steps += all_steps - before;
 }
 
@@ -156,7 +156,7 @@ static size_t steps_of_decision(unsigned running)
 	for (unsigned i = 0; i < running; i++)
 		crowd_guest(a->m, SAY("g", NUM(i)), 1, 1 + i % 3);
 	steps = 0;
-	ha_step_warm(a->m, &a->conf, &a->planner, a->now, &out);
+	ha_step(a->m, &a->conf, &a->planner, a->now, &out);
 	ha_out_free(&out);
 	arena_free(a);
 	return steps;

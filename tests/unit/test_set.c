@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Sets: who is in one, by name, group and facts; and the beginning that all names in it share. */
 #include "kit/kit.h"
+#include "crowd/asking.h"
 
 #include "policy/rule.h"
 

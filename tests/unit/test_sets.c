@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Filed sets: whoever is in one finds it, and nobody else does; equal ones are one. */
 #include "kit/kit.h"
+#include "crowd/asking.h"
 
 #include "crowd/crowd.h"
 #include "policy/sets.h"

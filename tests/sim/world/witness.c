@@ -4,6 +4,7 @@
 
 #include "fail.h"
 
+#include "base/record.h"
 #include "cluster/ledger_priv.h"
 #include "deeds.h"
 #include "states.h"
@@ -116,6 +117,24 @@ struct deed {
 	bool has_op;
 	struct operation op;		/* of a report */
 };
+
+static const char *stray_in(const struct record_type *type, const struct command *c)
+{
+	for (size_t i = 0; i < type->n; i++)
+		if (!field_is_zero(&type->fields[i], c) && !command_names(c->kind, type->fields[i].key))
+			return type->fields[i].key;
+	return NULL;
+}
+
+/* The key of a field that @c has and its kind does not name; NULL: none. */
+static const char *command_stray(const struct command *c)
+{
+	struct command rest = *c;
+
+	rest.reason[0] = '\0';
+	rest.as_of = 0;
+	return stray_in(&command_record, &rest) ?: stray_in(&command_lists, c);
+}
 
 static struct deed deed_of(struct witness *x, const struct ledger_entry *e)
 {

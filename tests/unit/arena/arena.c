@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The arena: applying with checks, deciding, and a log of both. */
 #include "arena.h"
+#include "crowd/asking.h"
 
 #include "kit/kit.h"
 
@@ -127,7 +128,7 @@ static void check_warm(struct arena *a, const struct ha_out *out)
 	for (int times = 0; times < 2; times++) {
 		struct ha_out warm;
 
-		ha_step_warm(a->m, &a->conf, &a->planner, a->now, &warm);
+		ha_step(a->m, &a->conf, &a->planner, a->now, &warm);
 		assert_int_equal(warm.commands.n, out->commands.n);
 		assert_int_equal(warm.again_us, out->again_us);
 		for (size_t i = 0; i < warm.commands.n; i++) {
@@ -147,7 +148,7 @@ size_t arena_decide(struct arena *a)
 	size_t n = 0;
 
 	for (int round = 0; round < ROUNDS_MAX; round++) {
-		ha_step(a->m, &a->conf, a->now, &out);
+		ha_step_cold(a->m, &a->conf, a->now, &out);
 		a->again_us = out.again_us;
 		check_warm(a, &out);
 		vec_each(c, &out.commands) {

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Chaos: the world outside the ledger, and one choice after the other. */
 #include "chaos.h"
+#include "crowd/asking.h"
 
 #include "kit/kit.h"
 
@@ -414,7 +415,7 @@ static void decide(struct chaos *c)
 		arena_decide(c->a);
 		return;
 	}
-	ha_step(c->a->m, &c->a->conf, c->a->now, &out);
+	ha_step_cold(c->a->m, &c->a->conf, c->a->now, &out);
 	if (pick(c, 2))
 		deliver(c);
 	else
