@@ -4,4 +4,4 @@ ROOMS += hypervisor
 hypervisor.dir := hypervisor
 hypervisor.may := base spec
 hypervisor.units := keys
-MANUALS += hypervisor/hypervisor.7.scd
+MANUALS += hypervisor/hypervisor.7.scd hypervisor/migration.7.scd

@@ -2,12 +2,12 @@ domus-copies(7)
 
 # NAME
 
-domus-copies - replicated volumes, for sites without shared storage
+domus-copies - volumes replicated with DRBD, for clusters without shared storage
 
 # DESCRIPTION
 
-A replicated pool has two nodes, its *holders*. Each holder keeps a copy of each volume in a volume group on its own disks. DRBD
-acknowledges a write when both copies have it. A guest with such a volume runs only on the holders. It migrates live between
+A replicated pool has two nodes, its *holders*. Each holder keeps a copy (replica) of each volume in a volume group on its local disks. DRBD
+acknowledges a write when both copies have it. A guest with such a volume runs only on the holders. It can live-migrate between
 them, and starts on one holder when the other is proven off.
 
 ```
@@ -18,81 +18,80 @@ domus volume create pair/data 20G
 domus image import debian.qcow2 pair/web1   # on one of them
 ```
 
-A new volume can be used as soon as its first copy is made. The second copy is stale until DRBD has filled it. One group can
-serve several pools with different partners.
+A new volume is usable as soon as its first copy exists. The second copy is stale until DRBD has synchronized it. One volume group can
+serve several pools with different peers.
 
 # GOOD AND STALE COPIES
 
-*domus volume list* and *volume show* call each copy *good* or *stale* (in JSON: _copies_). A stale copy may lack writes, and
-never starts a guest. While there is one, *domus status* shows an alarm and *domus check* warns. _/proc/drbd_ tells how far the
-resynchronisation is.
+*domus volume list* and *volume show* report each copy as *good* or *stale* (_copies_ in JSON). A stale copy may lack writes, and
+no guest starts from it. While a copy is stale, *domus status* shows an alarm and *domus check* warns. _/proc/drbd_ shows the progress of the resync.
 
 The other holder, or the link to it, is lost
-	The guest's disk stands still until the ledger has recorded that copy as stale. DRBD notices the loss within about six
-	seconds. The record needs the agent and the majority: in a cluster of two, a lost node must be proven off first. When the
-	holder is back, DRBD copies what has changed. A migration that is under way is cancelled.
+	The guest's disk I/O is suspended until the ledger (the replicated cluster database) has recorded that copy as stale. DRBD detects the loss within about six
+	seconds. The record needs the agent and quorum, so in a two-node cluster a lost node must be proven off first. A running migration is cancelled.
+	When the holder is back, DRBD copies the changed blocks.
 
 The guest's node is lost
-	The guest starts on the other holder if that copy is good. Otherwise the guest waits for its node, and *domus why* says so.
+	The guest starts on the other holder if that copy is good. Otherwise the guest waits for its node, as *domus why* shows.
 
 A disk fails
-	The guest goes on with the other copy, over the network if need be. The holder tries its disk again every five seconds.
-	Make a group of the same name on a new disk, and the holder makes its stale copies anew. The ledger learns of a failed
-	disk only while an agent of a holder has the majority. So the holder also creates _/var/lib/domus/drbd-failed-NUMBER_,
-	and does not use that copy alone, even after a reboot. The file is removed when both copies are equal. A copy that
-	does not come up for a minute is stale too.
+	The guest continues with the other copy, over the network if necessary. The holder retries its disk every five seconds.
+	Create a volume group of the same name on a new disk, and the holder rebuilds its stale copies. The ledger records a failed
+	disk only while a holder's agent has quorum. The holder therefore also creates _/var/lib/domus/drbd-failed-NUMBER_,
+	and does not use that copy alone, even after a reboot. The file is removed when both copies are in sync. A copy that
+	does not come up within a minute is also stale.
 
-A holder has rebooted, and does not reach the other one
-	Its copy may be the older one. While the other holder is online, the copy starts no guest until DRBD has connected.
+A holder has rebooted, and cannot reach the other one
+	Its copy may be the older one. While the other holder is online, no guest starts from this copy until DRBD has connected.
 	Fix the link, or shut the other holder down.
 
-Both holders lose their power
+Both holders lose power
 	Start both before any guest starts. A disk with a volatile cache can lack the last flushed writes of the other holder's
-	guests, and DRBD repairs that only when the copies meet.
+	guests, and DRBD repairs that only when the holders reconnect.
 
 A holder is rebooted on purpose
-	It cuts its links once its agent has stopped, so the other holder's guests wait only for the ledger's record.
+	It disconnects once its agent has stopped, so the other holder's guests wait only for the ledger's record.
 
-The good copy is lost for ever
-	No command makes a stale copy good. Its logical volume begins with the guest's disk as it was, or with a mixture of old and
-	new blocks if a resynchronisation had begun. Copy it to a file with *dd*(1), and import that as a new volume.
+The good copy is permanently lost
+	No command promotes a stale copy. Its logical volume begins with an older state of the guest's disk, or with a mixture of old and
+	new blocks if a resync had started. Copy it to a file with *dd*(1), and import that as a new volume.
 
-*domus volume delete* deletes one copy after the other, and waits for a holder that is away, until *domus node remove* takes
-that node out.
+*domus volume delete* deletes the copies one after the other. It waits for an absent holder, until *domus node remove* removes that node.
 
-# ON THE HOLDERS
+# HOST CONFIGURATION
 
-Domus needs DRBD 8.4, which is in Debian's usual kernel. The agent sets the devices up; they have no files in _/etc/drbd.d_, and
-_drbd.service_ should stay disabled. The agent makes _domus-drbd_ the module's _usermode_helper_, which passes the events of
-other resources on to *drbdadm*(8).
+Domus needs DRBD 8.4, which is in Debian's standard kernel. The agent configures the devices. They have no files in _/etc/drbd.d_, and
+_drbd.service_ should stay disabled. The agent sets the module's _usermode_helper_ to _domus-drbd_, which forwards the events of
+other resources to *drbdadm*(8).
 
-Each volume has a number from 17000 to 17999. That is its TCP port on both holders, and its device is _/dev/drbdNUMBER_. Its logical volumes are called
-_drbdLABEL+VOLUME_. If guests use LVM, put *"r|/dev/drbd.\*|"* into the _global_filter_ of the hosts' _lvm.conf_.
+Each volume has a number from 17000 to 17999. That is its TCP port on both holders, and its device is _/dev/drbdNUMBER_. Its logical volumes are named
+_drbdLABEL+VOLUME_. If guests use LVM, add *"r|/dev/drbd.\*|"* to the _global_filter_ in the hosts' _lvm.conf_.
 
-DRBD uses one link of corosync: that in which the pool's first node has its lowest address. The holders know each other by a secret, which
-the ledger carries as it does the passwords of fence devices. *The data is not encrypted.*
+DRBD uses one corosync link: the one on which the pool's first node has its lowest address. The holders authenticate with a shared secret, which
+the ledger stores like the passwords of fence devices. *The data is not encrypted.*
 
-*domus node set n1 drbd_address=10.0.6.1* gives DRBD a network of its own, as soon as both holders have such an address. The guests go on while the links
-move; one copy is stale for a moment. After a wrong address it stays stale until the address is corrected or removed (*drbd_address=*).
+*domus node set n1 drbd_address=10.0.6.1* moves DRBD to a dedicated network, as soon as both holders have such an address. Guests keep running during the
+change, and one copy is briefly stale. With a wrong address, it stays stale until you correct or remove the address (*drbd_address=*).
 
-A resynchronisation takes up to 400 MiB/s of the link for each volume. *domus node set n2 drbd_resync_mib=30* limits each copy that n2 receives to 30 MiB/s, at once. Set
-it on both holders if the ring has only this link.
+A resync uses up to 400 MiB/s of the link per volume. *domus node set n2 drbd_resync_mib=30* limits each copy that n2 receives to 30 MiB/s, with immediate effect. Set
+it on both holders if the corosync ring has only this link.
 
-# AFTER THE LOSS OF THE CLUSTER
+# DISASTER RECOVERY
 
-Run *domus cluster restore* on a holder. It adopts each copy on that node that the stored configuration calls good. For the other volumes it names the second holder: run it there too. If neither has a good copy, *--force* takes the backup. The configuration is stored a few seconds after a copy has become stale, so if in doubt, begin on the holder where the guests ran last.
+After the loss of the cluster, run *domus cluster restore* on a holder. It adopts each copy on that node that the stored configuration records as good. For the other volumes it names the second holder; run it there too.
+If neither has a good copy, *--force* restores the backup. The configuration is stored a few seconds after a copy becomes stale, so if in doubt, begin on the holder where the guests last ran.
 
-Without a repository, create the pool under its old name, and run *domus volume adopt* _POOL_/_NAME_ on that holder.
+Without a backup repository, create the pool under its old name, and run *domus volume adopt* _POOL_/_NAME_ on that holder.
 
-The adopted copy is the good one. The other holder makes a new copy, and needs room for it. Its old logical volume is neither used nor deleted: remove it with *lvremove* once the guest works. *lvs -o name,lv_time* shows which one is older.
+The adopted copy becomes the good one. The other holder creates a new copy, and needs space for it. Its old logical volume is neither used nor deleted; remove it with *lvremove* once the guest works. *lvs -o name,lv_time* shows which one is older.
 
 # LIMITS
 
-A replicated volume is raw, has all its space, and belongs to one guest. Domus refuses to resize, rename, export or
-forget it, to take a snapshot of it, and to clone it within its pool. An ISO in such a pool serves one guest only. *domus volume clone* copies
-from and to other pools; that is also the way to other holders. *domus pool list* shows the space of one holder.
+A replicated volume is raw, is fully allocated, and belongs to one guest. It cannot be resized, renamed, exported, forgotten,
+snapshotted, or cloned within its pool. An ISO in such a pool serves only one guest. *domus volume clone* copies
+from and to other pools, which is also how to move a volume to other holders. *domus pool list* shows the space of one holder.
 
-Saved memory needs a pool of another kind. A running guest takes a new volume only when the copy on its node is good: if *domus guest disk add* refuses,
+Saved memory needs a pool of another kind. A new volume can be hot-plugged only when the copy on the guest's node is good. If *domus guest disk add* is refused,
 create the volume first, and add it when both copies are good.
 
 # SEE ALSO

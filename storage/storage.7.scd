@@ -2,80 +2,158 @@ domus-storage(7)
 
 # NAME
 
-domus-storage - pools and volumes of Domus, and what is safe when
+domus-storage - pools, volumes, snapshots and images, and their safety guarantees
 
 # DESCRIPTION
 
-A *volume* is a disk of a guest. It lies in a *pool*, a place that some or all nodes of the cluster can reach. Who may
-use a volume is decided by the cluster and written in its ledger; a node opens a volume only with a *ticket* that names
-the node and the *epoch* of the grant.
+A *volume* is a guest's disk. It is stored in a *pool*, which is storage that some or all nodes can reach. The cluster decides which node may
+use a volume, and records that in the ledger (the replicated cluster database). A node opens a volume only with a *ticket*: an access grant that names
+the node and the *epoch* (generation number) of the grant.
 
-A volume is one of:
+A volume is in one of these states:
 
 *not in use*
-	no node may open it;
+	No node may open it.
 *private*
-	its owner may, and no other node: the normal state of a running guest's disk;
+	Only its owner may open it. This is the normal state of a running guest's disk.
 *shared*
-	its owner and the target of a live migration may, while that lasts; or several guests, see below.
+	Its owner and the target of a running live migration may open it, or the nodes of several guests; see *SHARED VOLUMES*.
 
-Of two tickets the one with the higher epoch wins. A node that has seen a newer epoch of a volume refuses older ones, and
-one that comes late finds that it is no longer the owner.
+Of two tickets, the one with the higher epoch wins. A node that has seen a newer epoch of a volume refuses older ones.
+A node that uses its ticket too late finds that it is no longer the owner.
 
-# VOLUMES OF SEVERAL GUESTS
+# VOLUMES
 
-A volume that was made, or adopted, with *--shared* can stand in the definitions of several guests, which may run at the same time, on one node or on several, and migrate:
+*domus volume create*
+	Sizes are in bytes, or as in 512M, 10g, 10GB or 1.5T; all units are powers of 1024. A size must be a multiple of 4096, and a fractional size is rounded up to one.
+	All space is allocated at once, unless *--sparse* is given. qcow2 has instant internal snapshots, and is slightly slower than raw, the default.
+
+*domus volume clone*
+	If the file system supports reflinks, source and clone share their blocks until one is written. A linked clone (*--thin*) stores only the differences, on any file system.
+	On _lvm_, a snapshot inside an image can be cloned only while the volume has the size that it had at the snapshot.
+
+*domus volume adopt*
+	Registers a server's disk, or a file or logical volume that *pool check* reports as unknown to the ledger. The node on which you run the command first checks its size and format.
+	Adopt only trusted disks, because an image can name other files as its backing file; *image import* is safer for the others. For replicated pools, see *domus-copies*(7).
+
+*domus volume delete*
+	A *failed* volume can be deleted even if its pool's directory is missing. If its file reappears, remove it by hand.
+	For a volume that never became ready, Domus removes only incomplete data, because a complete disk of that name may belong to something else. Such a disk is kept, and *pool check* reports it.
+
+*domus volume cancel*
+	Removes the partial result. A disk that was completed at that very moment is kept, as with *volume delete*.
+
+While an operation runs on a volume, its guest is not started or migrated; *domus why* shows what it is waiting for. If the node that runs the operation is lost, another
+node restarts it. Operations that depend on a file on the lost node are not restarted, nor are snapshots, whose point in time has passed.
+
+# SNAPSHOTS
+
+Snapshots are crash-consistent: the guest is not quiesced, so the disk looks as after a power failure. A guest's snapshot includes its definition and all volumes that only this guest writes to. Shared volumes are skipped and reported.
+
+A raw volume is copied in full. Its guest keeps running, but is not migrated until the copy is complete or cancelled (*volume cancel*). If the guest stops meanwhile, the snapshot fails.
+
+*domus snapshot revert* restores a guest's definition and disks. Disks that were added after the snapshot are detached, and keep their data.
+A snapshot from an earlier release has no definition; it reverts those of the guest's current disks that have this snapshot.
+
+# IMAGES
+
+*domus image import* refuses:
+
+- an image that needs other files, or is encrypted, damaged or truncated;
+- a web page;
+- a file that has neither the format that its name implies nor a partition table.
+
+The image's data must fit into the pool, but its virtual size need not. After a failed import, a new volume may reuse the name.
+
+The node on which you run the command downloads a URL. A URL with a user name and password is refused, because it would appear in logs. Put them into /etc/domus/netrc on that node; see *domus-agentd*(8).
+A token in the URL does appear in logs and in the ledger, so use a short-lived one. Use *--sha256* for downloads without TLS.
+
+A name that ends in .iso, or *--format iso*, creates a raw volume that any number of guests may read and none may write. *--format raw* creates an ordinary disk instead.
+
+Images are read by qemu-img in a bubblewrap sandbox. It runs as nobody (on NFS as uid 0, without root's privileges), without network, with access to that one file, a memory limit and
+few system calls. Its output is written as a new volume, so nothing of the image's own format remains.
+
+*domus image export* selects the format by the file's extension, ignoring case: .qcow2, .vmdk, .vhd, .vhdx, .vdi, or else raw. With .gz, .xz or .zst, the file is compressed.
+Without *--format*, an extension that implies something else (.ova, .zip, .tar) is refused. The file must not exist, and appears only when it is complete.
+
+# SHARED VOLUMES
+
+A volume that was created or adopted with *--shared* can be in the definitions of several guests. They may run at the same time, on one node or on several, and may migrate:
 
 ```
 domus volume create data 100G --shared
 ```
 
-This is safe only with a file system that keeps its users apart (GFS2, OCFS2) in all these guests, or if all of them have it *readonly*; everything else destroys the data.
-That file system has to cut off a guest that it has lost, by means of its own: the cluster fences nodes, not guests.
+This is safe only if all these guests use a cluster file system (GFS2, OCFS2), or if all attach the volume *readonly*. Anything else destroys the data.
+The file system must fence a failed guest by its own means, because Domus fences nodes, not guests.
 
-All guests of a node have such a volume by the same ticket, whose epoch is the volume's own, and the last one of them gives it back. After the loss of a node nothing is
-different: its guests start elsewhere only when it is proven off. What was not made so belongs to one guest, and has never two writers.
+A shared volume is raw. It can be resized, cloned, snapshotted or exported only while none of its guests runs.
 
-# ONE PLACE, ONE POOL
+All guests on a node use the volume under one ticket, which has the volume's own epoch. The last of them releases it. After the loss of a node,
+its guests start elsewhere only when it is proven off, as always. A volume without *--shared* belongs to one guest, and never has two writers.
 
-A place can be reached by several names: a folder by a link or a second mount, a volume group by a new name. Two pools there would have two volumes of each disk, and
-one that is deleted may be what a guest runs with. So a place says that it is a pool's, and *domus pool create* refuses it:
+# POOL USAGE
 
-- A folder has the file _.domus-pool_. Nodes write it when they open the pool, and *domus pool delete* takes it away. A folder in a pool's, or around one, is refused too; what is
-  mounted below is another disk, and is not looked at.
-- A volume group is known by its UUID, as soon as all agents of the cluster know how to keep that.
-- An iSCSI target is known by its name, whatever portal leads there, and its disks by their serial numbers, whatever target they are in. _tgt_ and FreeBSD's _ctld_ number the disks of each server alike:
-  such a number counts only if you have given the disk one of its own. Disks that a target gets later are known from the next start of an agent on.
-- *An NBD export has no identity.* Only the same server address is refused: see that no other name or address of the server is in a second pool, and that it does not export a disk twice.
+*domus pool list* shows:
 
-A folder may have been left by a cluster that is no more. The refusal names the file then; remove that file, and the folder can be a pool again. Remove it in no other case.
+[[ SIZE, FREE
+:< The size and free space of the underlying storage, including other uses. The first node that has the pool measures them every 30 s.
+|  PROMISED
+:< The space that all volumes and snapshots may grow to.
+|  SHARED BY
+:< The nodes that have the pool, by storage domain. "n1,n2 | n3" means that n3 has a separate directory at that path.
 
-The same file holds a random number, by which the cluster tells one folder that nodes share from a folder of each node's own disk, or from the empty mount point of a share that is
-not mounted. Each agent reads it every 30 s, and every 5 to 10 s while the folder is missing; of a volume group it takes the UUID. *domus pool list* shows the result. A volume lies where it
-was made, or where its guest has first run with it. Guests are started, migrated and foretold only on nodes that reach their volumes, and a new volume is made in the folder that most nodes
-share. Do not copy the file to another node's own folder. Whether a node reaches an NBD or iSCSI server is not known beforehand.
+An event is logged when a pool is more than 80, 90 and 95 % full. While a node changes a volume group, *--json* shows that node ("lock"), since when it holds the lock, and which node waits for it.
 
-# BARE MOUNT POINTS
+# POOL IDENTITY
 
-A node does not use a directory without _.domus-pool_ and without volumes if it has found the pool there before, or if several other nodes share the pool. It reports that the pool
-is not there, creates no volume in it, and looks again every 5 to 10 s. *domus status* has an alarm meanwhile. Guests start as soon as the share is mounted.
+The same storage can have several names: a directory through a symbolic link or a second mount, and a volume group after a rename. With two pools on it, each disk would be two volumes, and
+deleting one could destroy a running guest's disk. *domus pool create* therefore refuses storage that already belongs to a pool:
 
-If the directory is empty on purpose, as on a new disk, run *domus pool accept* _POOL_ on that node. If the pool has volumes, it asks first, or needs *--yes*.
+- A directory is identified by the file _.domus-pool_. Nodes write it when they open the pool, and *domus pool delete* removes it. A directory inside or above a pool's directory is refused too.
+  File systems mounted below it count as other disks, and are not examined.
+- A volume group is identified by its UUID, once all agents of the cluster support that.
+- An iSCSI target is identified by its name, whatever the portal, and its disks by their serial numbers, whatever the target. _tgt_ and FreeBSD's _ctld_ assign the same default serial numbers on every server,
+  so there a serial number counts only if you have set it. Disks that are added to a target later are recognized from the next start of an agent.
+- *An NBD export has no identity.* Only the same server address is refused. Make sure that no second pool uses another name or address of the server, and that the server does not export a disk twice.
+
+If the directory is left over from a cluster that no longer exists, the refusal names the file. Remove that file to use the directory again. Never remove it to bypass any other refusal.
+
+# STORAGE DOMAINS
+
+A storage domain is the set of nodes that see the same directory or volume group. _.domus-pool_ holds a random number, which distinguishes a shared directory from each node's local storage and from the mount point of an unmounted share.
+Do not copy the file to another node's local directory. Each agent reads it every 30 s, and every 5 to 10 s while the directory is missing. For a volume group, the agent uses the UUID. *domus pool list* shows the result.
+
+A volume belongs to the storage domain where it was created, or where its guest first ran with it. Guests are started, migrated and planned only on nodes that reach their volumes.
+A new volume is created in the directory that most nodes share. Domus does not know in advance whether a node reaches an NBD or iSCSI server.
+
+# UNMOUNTED SHARES
+
+A directory without _.domus-pool_ and without volumes may be a bare mount point. A node does not use it if it has found the pool there before, or if several other nodes share the pool. The node reports the pool
+as missing, creates no volume in it, and checks again every 5 to 10 s. *domus status* shows an alarm meanwhile. Guests start as soon as the share is mounted.
+
+If the directory is empty on purpose, as on a new disk, run *domus pool accept* _POOL_ on that node. If the pool has volumes, the command asks first, or needs *--yes*.
 To undo that, stop the guests that use volumes there, move the volumes' files to the share, remove _.domus-pool_ from the directory, and mount the share.
 
-*domus setup* mounts NFS with the option *bg*, so that systemd keeps trying when the server boots after the hosts, and with *x-systemd.before=domus-shares.service*, so that the share stays until the guests have left at a shutdown. It also makes the mount point immutable (*chattr +i*). Do the same
-for a share that you have mounted yourself. A _.domus-pool_ that lies hidden under a mount makes the bare mount point look like a pool: unmount the share once and remove that file.
+*domus setup* mounts NFS with two options. With *bg*, systemd keeps retrying if the server boots after the hosts. With *x-systemd.before=domus-shares.service*, the share stays mounted at shutdown until the guests have left.
+Setup also makes the mount point immutable (*chattr +i*). Do the same for shares that you mount yourself.
 
-# POOLS OF THE KIND dir
+A _.domus-pool_ that is hidden under a mount makes the bare mount point look like a pool. Unmount the share once and remove that file.
 
-The volume _NAME_ is the plain file _NAME.raw_ or _NAME.qcow2_ in the pool's folder, by its format; a file with the other ending is not the volume, and *pool check* names it as
-strange. A volume that could not be made because such a file was there already leaves that file alone when it is deleted. The folder may be local, or on a file system that
-all nodes mount at the same path (NFS, a cluster file system). Guests can only be moved between, or recovered on, nodes
-that share the folder.
+# DIRECTORY POOLS (dir)
 
-QEMU locks the files that it has open. An NFSv4 server keeps the locks of a node that was lost until that node's lease is over, which is 90 seconds by default. A guest that
-is started elsewhere waits for that, and *domus why* says so. The locks are never switched off: they are the last defence if somebody has confirmed a node off that is not. To wait less,
-give the server a shorter lease in _/etc/nfs.conf_, and start it anew:
+The directory may be local, or on a file system that all nodes mount at the same path (NFS, a cluster file system). It must exist; the node on which you run *pool create* checks that first.
+Guests can be migrated or recovered only on nodes that share the directory.
+
+The volume _NAME_ is the plain file _NAME.raw_ or _NAME.qcow2_ in the directory, according to its format. A file with the other extension is not the volume, and *pool check* reports it.
+If such a file prevented the creation of a volume, deleting that volume leaves the file alone.
+
+Volume names consist of letters, digits, dots, underscores and dashes, and begin with a letter or digit. Other files in the
+directory are neither listed nor changed. Symbolic links are never followed.
+
+QEMU locks the files that it has open. An NFSv4 server keeps a lost node's locks until that node's lease expires, by default after 90 seconds. A guest that
+is started elsewhere waits for that, as *domus why* shows. Locking is never disabled: it is the last defence if an operator confirms a running node as off. To shorten the wait,
+set a shorter lease in the server's _/etc/nfs.conf_, and restart the server:
 
 ```
 [nfsd]
@@ -83,64 +161,74 @@ lease-time=15
 grace-time=15
 ```
 
-Names of volumes have letters, digits, dot, underscore and dash, and begin with a letter or digit. Other files in the
-folder are neither listed nor touched; a symbolic link is never followed.
+qcow2 snapshots are internal. Each snapshot of a raw volume is a file _NAME@SNAPSHOT.raw_. It is a reflink on
+file systems that support that (XFS, Btrfs), and a full copy on others. A snapshot of a running guest is always a full copy, and takes the whole size of the
+volume, even a sparse one. QEMU writes it under the temporary name _.NAME@SNAPSHOT.domus-new_.
 
-Snapshots of a qcow2 are within it. Of a raw volume each is a file _NAME@SNAPSHOT.raw_, which shares its blocks with the volume on
-file systems that can do that (XFS, Btrfs), and is a full copy on others. One that is taken while the guest runs is always a full copy, and takes the whole size of the
-volume, even of a sparse one: QEMU makes it, at first under the name _.NAME@SNAPSHOT.domus-new_.
+A new volume is written under a hidden name, and gets its own name only when it is complete and on disk. It never replaces another file. If the disk is full, nothing is left behind.
+If the node dies meanwhile, a file _.NAME.\*.domus-new_ may remain. That file is not a volume; after a day, the next volume creation in this directory removes it.
 
-_Create_ allocates the whole size at once, unless it is to be sparse. The file is made under a hidden name and appears under its own name
-only when it is complete and on the disk; it never replaces another. If the disk is full, nothing is left. If the node
-dies meanwhile, a file called _.NAME.\*.domus-new_ may be left; it is no volume, and the next creation in this folder
-after a day removes it.
+Deleting a volume removes its file, if no guest refers to it. A missing directory is an error, and does not count as a deleted volume.
 
-Images are read by qemu-img in a box of its own (bubblewrap): as nobody (on NFS with the uid 0, but without root's powers), without network, with that one file, a limit on memory and
-few system calls; what it makes is written as a new volume, so that nothing of the image's own format is left.
+# LVM POOLS (lvm)
 
-_Delete_ removes the file if no guest names it. A folder that is missing is an error, not a deleted volume.
-
-# POOLS OF THE KIND lvm
-
-The pool is an LVM volume group on disks that all nodes reach (a LUN of a SAN, iSCSI, a shared SAS box); its volumes are linear
-logical volumes. Make the group once, on one node, and then the pool:
+The pool is an LVM volume group on disks that all nodes reach (a SAN LUN, iSCSI, a shared SAS enclosure). Its volumes are linear
+logical volumes. Create the group once, on one node, and then the pool:
 
 ```
 vgcreate vg0 /dev/disk/by-id/wwn-...
 domus pool create fast --lvm vg0
 ```
 
-Each node needs the package _lvm2_. No node activates these volumes by itself when it starts. How _lvm.conf_ has things printed does not matter. Which disks lvm may see does: a node
-whose filter or devices file leaves one out does not see the group.
+Each node needs the package _lvm2_. Nodes do not auto-activate these volumes at boot. Output settings in _lvm.conf_ do not matter, but device filters do: a node
+whose filter or devices file excludes a disk does not see the group.
 
-*While the cluster runs no other tool may change the group* (_lvcreate_, _lvextend_, _vgextend_ ...): nodes do not see each other's locks, and one
-would undo what another one writes. To look (_lvs_, _vgs_) does no harm. To change it by hand, see that no volume of the pool is being created,
-deleted or changed (*domus volume list*), and let nobody order such a thing meanwhile. Among themselves the nodes take turns: one at a time holds the
-cluster's lock of the pool, for as long as lvm writes. If that node is lost, orders to the pool wait until it is proven off.
+*While the cluster runs, no other tool may change the group* (_lvcreate_, _lvextend_, _vgextend_ ...). Nodes do not see each other's LVM locks, so one
+would overwrite another's changes. Read-only commands (_lvs_, _vgs_) are safe. To change the group by hand, check with *domus volume list* that no volume of the pool is being created,
+deleted or changed, and make sure that nobody requests that meanwhile.
 
-A group that _lvmlockd_ manages is used through it: each volume is activated exclusively, or shared while its guest migrates, and other tools may
+The nodes serialize their own changes: a node holds the cluster's lock on the pool while lvm writes. If that node is lost, requests to the pool wait until it is proven off.
+
+If _lvmlockd_ manages the group, Domus uses it. Each volume is then activated exclusively, or shared while its guest migrates, and other tools may
 change the group at any time.
 
-A volume is mapped only on the node that has the ticket for it, as _/dev/domus/POOL/VOLUME_; _lvs_ shows it as active there. Nothing on the host looks
-at what is on it: file systems and volume groups that a guest has made are the guest's.
+A volume is mapped only on the node that has its ticket, as _/dev/domus/POOL/VOLUME_; _lvs_ shows it as active there. The host does not scan
+its contents, so file systems and volume groups that a guest creates stay private to the guest.
 
-When a ticket ends, the volume is unmapped. A process that still has it open then is cut off: its writes fail, and none of them reaches the disks.
-_domus-dm_ does that for the agent. Three or more processes of that name run for each pool, so that one is ready at any time.
+When a ticket ends, the volume is unmapped. A process that still has it open is cut off: its writes fail, and none reaches the disks.
+The helper _domus-dm_ does this for the agent. Three or more of its processes run for each pool, so that one is always ready.
 
-Each node looks twice a minute for volumes of the group that somebody has activated by hand, and for disks with lost paths; *domus events* tells when
-that begins and when it is over.
+Twice a minute, each node checks for manually activated volumes of the group, and for disks with failed paths. *domus events* shows when such a condition begins and ends.
 
-A disk with several paths needs _multipathd_ (package _multipath-tools_) on each node. *multipath -ll* has to show it there before the group is made, on
-_/dev/mapper/NAME_. Guests do not notice that a path is lost or comes back. One that was taken away for good counts as lost until the agent starts anew.
-When all paths are lost guests wait as long as *no_path_retry* in _/etc/multipath.conf_ says; give it a number, such as 12 (one minute). With *queue* a volume cannot be
-taken from such a node before it is off, since writes that wait could still reach the disk.
+lvm reserves names that begin with _snapshot_ or _pvmove_, and names that contain one of its own suffixes, such as \_tmeta. Domus refuses them.
 
-With *--reservations* the disks themselves keep nodes out (SCSI-3 persistent reservations; package _sg3-utils_): each life of a node has a key there,
-and before a volume is used the keys of all lives that are over are taken away. Writes of such a life that the disk has not carried out yet are aborted, if the disk can do that
-(PREEMPT AND ABORT). So a node that somebody has confirmed off by mistake cannot write to any volume,
-nor to the group's metadata. In _corosync.conf_ the nodes need a _nodeid_ below 65536 for that. It is an extra cut, not a proof: guests are recovered when a fence device or a person says so, as ever. The disks must know
-reservations. Each of several paths needs the key for itself, also one that was away when the node got it: multipathd gives it to such a path before it is used, if
-_/etc/multipath.conf_ says so on each node; volumes cannot be used otherwise:
+*Raw* volumes are fully allocated. A new one is zeroed, so that no guest sees another guest's deleted data. This is fast on disks that offload zeroing, and takes as long as a full write on others.
+
+*Sparse* volumes are qcow2 images on a logical volume that starts at an eighth of the size (64 MiB to 1 GiB). It grows by the same amount whenever the guest has filled half of the last increment.
+Linked clones are such images too. Their base is mapped wherever one of them is used, and never changes.
+LVM's own thin pools and snapshots are not used, because they can be active on only one node, which would tie all their volumes to that node.
+
+qcow2 snapshots are internal, and can be taken while the guest runs. Each snapshot of a raw volume is a full copy, the logical volume _VOLUME+SNAPSHOT_. QEMU makes the copy if the guest runs.
+Until the copy is complete, it has the tag _domus.old-from=0_ and does not count as a snapshot.
+
+## Multipath
+
+A disk with several paths needs _multipathd_ (package _multipath-tools_) on each node. *multipath -ll* must show the disk there before you create the group on
+_/dev/mapper/NAME_. Guests do not notice when a path fails or returns. A permanently removed path counts as failed until the agent restarts.
+
+When all paths have failed, guests wait as long as *no_path_retry* in _/etc/multipath.conf_ specifies. Set it to a number, such as 12 (one minute). With *queue*, a volume cannot be
+taken from such a node until the node is off, because queued writes could still reach the disk.
+
+## Persistent reservations
+
+With *--reservations*, the disks themselves lock nodes out, using SCSI-3 persistent reservations. The disks must support them, and the nodes need the package _sg3-utils_ and a _nodeid_ below 65536 in _corosync.conf_.
+
+Each boot of a node registers its own key. Before a volume is used, the keys of all boots that have ended are removed. Their pending writes are aborted, if the disk supports that
+(PREEMPT AND ABORT). A node that was confirmed off by mistake therefore cannot write to any volume, or to the group's metadata.
+This is an extra safeguard, not a proof: recovery still waits for a fence device or an operator.
+
+With multipath, each path needs the key, including a path that was down when the node registered it. multipathd registers the key before it uses such a path, if
+_/etc/multipath.conf_ on each node has this setting. Without it, the volumes cannot be used.
 
 ```
 defaults {
@@ -148,35 +236,26 @@ defaults {
 }
 ```
 
-lvm reserves names that begin with _snapshot_ or _pvmove_, and names that hold one of its own endings, such as \_tmeta. Domus refuses them.
+## Tags
 
-*Raw* volumes have all their space from the start. _Create_ overwrites it with zeros, so that no guest sees what another one has deleted. Disks that can do
-that by themselves are quick; others take as long as writing. *Sparse* volumes are qcow2 images on a logical volume that starts with an eighth of the size
-(64 MiB to 1 GiB) and grows by as much whenever its guest has filled half of the last piece. Thin copies are such images too; what they are copies of is mapped
-wherever one of them is used, and never changes. LVM's own thin pools and snapshots are not used: they can be active on one node only, and all volumes of such a pool with them.
-
-Snapshots of a qcow2 are within it, and can be taken while its guest runs. Of a raw volume each is a full copy, the logical volume _VOLUME+SNAPSHOT_; while its guest runs
-QEMU makes that. Until the copy is whole it has the tag _domus.old-from=0_, and is no snapshot.
-
-What the cluster knows of a volume stands in its tags, for _lvs -o +tags_ and for people who have lost the ledger:
+Each logical volume carries the cluster's metadata as tags, for _lvs -o +tags_ and for recovery after the loss of the ledger:
 
 [[ *Tag*
-:< *What it says*
+:< *Meaning*
 |  _domus.size=BYTES_
-:< how large its guest sees it; the group's extents (4 MiB) may make it a little larger
+:< the size that the guest sees; the group's extents (4 MiB) may make the logical volume slightly larger
 |  _domus.format=qcow2_
-:< it is an image
+:< the volume is a qcow2 image
 |  _domus.base=VOLUME_
-:< it is a thin copy of that one
+:< the volume is a linked clone of that one
 |  _domus.owner=NODE:EPOCH_
-:< the number of the node that had it last, and the epoch; written a moment after the volume is mapped
+:< the id of the last owner, and the epoch; written shortly after the volume is mapped
 |  _domus.old-from=SECTOR_
-:< it is still being made, or grown: what comes behind that sector is shown to no guest
+:< the volume is still being created or grown; no guest sees the data after that sector
 
-# POOLS OF THE KINDS nbd AND iscsi
+# NBD AND ISCSI POOLS (nbd, iscsi)
 
-The pool is a server in the network, and its volumes are the disks that it has. QEMU opens them itself: no node needs a device, a daemon or a
-configuration for that.
+The pool is a storage server, and its volumes are the server's disks. QEMU opens them directly, so the nodes need no device, daemon or configuration.
 
 ```
 domus pool create far --nbd 10.0.0.7                # its exports
@@ -185,17 +264,18 @@ domus pool create san --iscsi 10.0.0.8/iqn.2026-01.org.example:disks
 domus volume adopt san/lun1                         # its LUNs: lun0, lun1 ...
 ```
 
-The server makes, enlarges and deletes its disks, not the cluster. *domus volume adopt* takes one in, with the size that it has then; *forget* ends that, and nothing on
-the server changes. For another size: forget it, and adopt it again. Volumes are raw, can be exported, and can be copied into other pools. They have no snapshots here.
+Disks are created, resized and deleted on the server, not by the cluster. *domus volume adopt* registers a disk with its current size, and *forget* unregisters it without changing anything on
+the server. After a resize, forget the volume and adopt it again. These volumes are raw, and can be exported or cloned to other pools. They do not support snapshots.
 
-An NBD server has to list its exports, and to allow several clients at a time (_qemu-nbd --shared=0_): there are two while a guest migrates. All clients must see what any of them has
-written; one server process for each disk does that. Exports whose names are no names of volumes are not shown. If the server goes, guests wait for it for a minute, then
-stand with an error. They try again each half minute, and go on where they were when it is back; the same when it had no space left.
+An NBD server must list its exports, and allow several clients at once (_qemu-nbd --shared=0_), because a migrating guest has two. Each client must see the writes of all others;
+one server process per disk ensures that. Exports whose names are not valid volume names are not shown.
 
-For iSCSI each node needs the package _qemu-block-extra_. A guest is the initiator _iqn.2008-11.org.linux-kvm:UUID_ on whatever node; tools that look and copy are
-_iqn.2008-11.org.linux-kvm_. LUNs are looked for from 0 on, until sixteen in a row are not there. If the target goes, guests wait until it is back.
+If the NBD server fails, guests wait for a minute and then pause with an I/O error. They retry every 30 seconds, and resume when the server is back. They also retry after the server runs out of space.
 
-If the server asks who a node is, each node needs the answer *before* the pool is created, in files that only root reads. The cluster does not carry them from node to node, and the ledger does not hold them:
+For iSCSI, each node needs the package _qemu-block-extra_. A guest uses the initiator name _iqn.2008-11.org.linux-kvm:UUID_ on every node. The tools that inspect and copy disks use
+_iqn.2008-11.org.linux-kvm_. LUNs are scanned from 0 until sixteen in a row are missing. If the target fails, guests wait until it is back.
+
+If the server requires authentication, install the credentials on each node *before* you create the pool, in files that only root can read. The cluster does not distribute them, and the ledger does not store them:
 
 ```
 install -d -m 700 /etc/domus/pools/san /etc/domus/pools/far
@@ -206,52 +286,53 @@ cd /etc/domus/pools/far                             # NBD with TLS:
 install -m 600 ~/ca-cert.pem ~/client-cert.pem ~/client-key.pem .
 ```
 
-- *iscsi*: _user_ and _password_, which ends without a newline. Only the node shows a password (one-way CHAP), and what follows is not encrypted.
-- *nbd*: _ca-cert.pem_, and if the server wants them _client-cert.pem_ and _client-key.pem_; or instead of these _keys.psk_, a line USER:KEY as *psktool*(1) makes it, for the user _qemu_. All is encrypted. The server's certificate has to have
-  the name or address that the pool has.
+- *iscsi*: _user_ and _password_; the password has no trailing newline. Only the node authenticates (one-way CHAP), and the traffic is not encrypted.
+- *nbd*: _ca-cert.pem_, plus _client-cert.pem_ and _client-key.pem_ if the server requires them. Alternatively use _keys.psk_, with a line USER:KEY from *psktool*(1) for the user _qemu_. All traffic is encrypted. The server's certificate must contain
+  the name or address that the pool uses.
 
-A folder that is there is used as a whole: when a file is missing, or others than root could read a secret or change anything, this node does not use the pool, and tells which file it is. New files hold for guests that start, or migrate, from then on.
+If the credentials directory exists, it must be complete and secure. If a file is missing, or a user other than root could read a secret or change anything, the node does not use the pool, and reports the file.
+New files apply to guests that start or migrate afterwards.
 
-Without them any host that reaches the server can write to its disks: give it a network of its own, or let it take only the nodes' addresses.
+Without authentication, any host that reaches the server can write to its disks. Use a dedicated network, or restrict the server to the nodes' addresses.
 
-A write that was under way when a guest's process ended would reach the server later, over newer data. So the node destroys the connections that the process has left, and only then
-says that the process has ended. If the node's kernel cannot do that (it takes _CONFIG_INET_DIAG_DESTROY_, which Debian has), the node waits until they are over by themselves, which can take minutes; the agent's log names the server.
+A write that was in flight when a guest's process exited could reach the server later, and overwrite newer data. The node therefore destroys the process's remaining connections before it
+reports the exit. That needs _CONFIG_INET_DIAG_DESTROY_, which Debian's kernel has. Without it, the node waits until the connections close by themselves, which can take minutes; the agent's log names the server.
 
-*Such a pool has no means to cut a node off.* Unmapping does nothing: a process that has a disk open keeps it. What keeps two nodes from writing to one disk are the tickets, and after the loss of a node
-the proof that it is off.
+*These pools cannot cut a node off.* Unmapping has no effect: a process that has a disk open keeps it. Only the tickets, and after the loss of a node
+the proof that it is off, prevent two nodes from writing to one disk.
 
-# WHAT IS SAFE WHEN
+# DATA SAFETY
 
 [[ *Situation*
 :< *Is the data safe?*
-|  An agent ends, crashes or is upgraded
-:< Yes. Guests and their disks go on; the next agent takes up the same tickets.
-|  A guest migrates and the migration breaks at any point
-:< Yes. One side runs; the other may only be ended.
+|  An agent exits, crashes or is upgraded
+:< Yes. Guests and their disks keep running, and the next agent takes over the same tickets.
+|  A migration fails at any point
+:< Yes. One side runs, and the other can only be terminated.
 |  A node crashes or loses power
-:< Yes. Its guests start elsewhere after a proof that it is off. What a guest had not flushed is lost, as on any
+:< Yes. Its guests start elsewhere after it is proven off. Unflushed writes are lost, as on any
    computer that loses power.
-|  A node is cut off from the others but still reaches the folder
-:< Yes, as long as guests are recovered only after a fence device or a person has proved that node off. A *dir*, *nbd* or *iscsi* pool
-   has no means of its own to keep a node out.
-|  An agent, or lvm, is killed while it changes a volume group
-:< Yes. lvm writes its metadata whole or not at all, and the next agent begins anew what was half done.
+|  A node is isolated from the others but still reaches the directory
+:< Yes, as long as guests are recovered only after a fence device or an operator has proven that node off. A *dir*, *nbd* or *iscsi* pool
+   cannot lock a node out by itself.
+|  An agent or lvm is killed while it changes a volume group
+:< Yes. lvm writes its metadata atomically, and the next agent restarts the unfinished operation.
 |  Guests share a volume (*--shared*)
 :< Only with a cluster file system in all of them.
-|  Somebody confirms a node off that is not
+|  An operator confirms a running node as off
 :< *No.* Two nodes may write to the same file. Nothing in the pool prevents that.
-|  The folder is not mounted on one node
-:< Yes. A node does not take a bare mount point for the pool; see *BARE MOUNT POINTS*.
-|  The folder's server does not answer
-:< Yes. Guests wait, or get errors and are paused. Orders to the pool end after a time limit.
+|  The directory is not mounted on one node
+:< Yes. A node does not mistake a bare mount point for the pool; see *UNMOUNTED SHARES*.
+|  The file server does not answer
+:< Yes. Guests wait, or get errors and are paused. Requests to the pool time out.
 |  The server acknowledges writes that it has not stored (NFS export with *async*)
-:< *No.* A crash of the server loses what guests believe is stored.
+:< *No.* A server crash loses data that guests consider stored.
 
 # LIMITS
 
-No pool can cut off *another* node that still writes: that is what fence devices are for. It lists about a thousand volumes; use
-several pools for more. On file systems that cannot allocate space ahead, creating a volume takes as long as writing it.
+No pool can cut off *another* node that is still writing; that requires a fence device. A pool lists about a thousand volumes, so use
+several pools for more. On file systems without preallocation, creating a volume takes as long as writing it.
 
 # SEE ALSO
 
-*domus*(8); *domus-copies*(7) for pools of the kind *drbd*
+*domus*(8), *domus-migration*(7); *domus-copies*(7) for *drbd* pools

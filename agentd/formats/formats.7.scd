@@ -4,7 +4,7 @@ domus-formats(7)
 
 # NAME
 
-domus-formats - guests from Xen, libvirt, Proxmox and VMware, and back
+domus-formats - import and export Xen, libvirt, Proxmox and VMware guests; convert from Pacemaker
 
 # SYNOPSIS
 
@@ -18,77 +18,107 @@ domus guest export web1 --format libvirt > web1.xml
 
 # DESCRIPTION
 
-*domus guest define* and *create* recognise a file by its content. It may be in UTF-8, UTF-16, the encoding that a .vmx or XML file names, or Windows-1252, with any line ends.
-*Stop the guest in the other program first*, and keep that program from starting it again: Domus cannot see it there.
+*domus guest define* and *create* detect a file's format from its content. The file may be in UTF-8, UTF-16, Windows-1252, or the encoding that a .vmx or XML file declares, with any line endings.
+*Stop the guest in the other hypervisor first*, and prevent it from starting there again. Domus cannot see it there.
 
-Each setting that is left out or changed is named with its line on standard error. Warnings come first: they change what the guest will see, such as a disk's controller
-or a MAC address. The other program's bookkeeping is only counted. With *define --json* all of these are the result's *notes*, with *warning* or *minor*.
-An element that is left out stands for all within it. Passwords are not repeated. Where a file does not say what follows a crash or how disks are cached,
-the defaults of Domus hold. Containers and guests for other CPUs than x86 are refused.
+Each setting that is dropped or changed is reported on standard error, with its line. Warnings come first: they concern what the guest sees, such as a disk controller
+or a MAC address. The other program's internal metadata is only counted. With *define --json*, all of these are in the result's *notes*, marked *warning* or *minor*.
+A dropped element is reported once, including everything in it. Passwords are not printed.
 
-A file may have 1 MiB (JSON: 64 KiB), 10,000 values, 32 levels and 256 devices; a .vmx or .conf 10,000 lines; an .ova 1,000 members.
+If a file does not specify the crash action or the disk cache mode, the Domus defaults apply. Containers and guests for architectures other than x86 are refused.
 
-A file can name any file of the node as a disk or a kernel, so look at a stranger's file with *--dry-run* first. OVF can name only files beside itself.
+A file is limited to 1 MiB (JSON: 64 KiB), 10,000 values, 32 nesting levels and 256 devices. A .vmx or .conf is limited to 10,000 lines, and an .ova to 1,000 members.
+
+A file can name any file on the node as a disk or a kernel, so inspect an untrusted file with *--dry-run* first. An OVF can name only files in its own directory.
 
 # OPTIONS
 
 *--dry-run*
-	Prints the definition and what would become of each disk. With *--json* the result is {format, definition, sources, notes}.
+	Print the definition and what would happen to each disk. With *--json* the result is {format, definition, sources, notes}.
 
 *--adopt*
-	Disks become volumes as they are. A logical volume of a pool's group, and _NAME_.raw or _NAME_.qcow2 in a pool's folder, keep their names. Another raw or qcow2
-	file on the file system of the pool's folder gets a hard link there: remove its old name when the guest works. ISO files are copied.
+	Use the disks in place, as volumes. A logical volume in a pool's volume group, and _NAME_.raw or _NAME_.qcow2 in a pool's directory, keep their names. Any other raw or qcow2
+	file on the same file system is hard-linked into the pool's directory; remove its old name when the guest works. ISO files are copied.
 
 *--import*
-	Disks are copied, as by *image import*. A block device or a member of an .ova needs room for a second copy meanwhile: in the pool's folder, or else in
-	$TMPDIR or /var/tmp. With *--adopt* too, only those disks are copied that cannot be adopted.
+	Copy the disks, like *image import*. A block device or a member of an .ova needs temporary space for a second copy: in the pool's directory, or else in
+	$TMPDIR or /var/tmp. Together with *--adopt*, only disks that cannot be adopted are copied.
 
 *--pool* _POOL_
-	Takes the new volumes, which are named after the guest and the file. The default is the pool "default".
+	The pool for new volumes, which are named after the guest and the file. The default is the pool "default".
 
 *--name* _NAME_
-	Replaces the name. The uuid and the addresses of the cards stay.
+	Override the name. The uuid and the MAC addresses are kept.
 
 *--bridge* _BRIDGE_|_OLD_=_NEW_,...
-	Gives the bridge of all cards, or of those on the bridge or network _OLD_.
+	Set the bridge of all NICs, or of those on the bridge or network _OLD_.
 
 *--machine* _NAME_
-	Chooses one of several machines in an OVF, by its id or name.
+	Choose one of several machines in an OVF, by id or name.
 
 *--verbose*
-	Also lists the minor settings that are left out.
+	Also list the minor settings that are dropped.
 
-A disk that is a volume already needs no option, and neither does one that an earlier *define* has brought for this guest. A disk that is not at its path is looked
-for beside the file. A missing disk is an error; a missing ISO leaves its drive empty. After a failure or Ctrl-C the new volumes and links are gone again.
-Snapshots, UEFI variables and the keys of a TPM are not taken over.
+A disk needs no option if it is already a volume, or if a previous *define* imported it for this guest. If a disk is not at its path, Domus looks
+in the file's directory. A missing disk is an error; a missing ISO leaves its drive empty. After a failure or Ctrl-C, the new volumes and links are removed.
+Snapshots, UEFI variables and TPM keys are not imported.
 
 # FORMATS
 
 *xl*
-	*xl.cfg*(5) and the files of xm, with both forms of disks. Python beyond plain values is refused with its line, and so are xend's S-expressions. Disks are sorted by
-	their places: hda, sda and xvda are the first. The first four disks of an HVM guest come to IDE (six to SATA with hdtype="ahci"), sd disks to SCSI, and all others
+	*xl.cfg*(5) and xm files, with both disk syntaxes. Python beyond plain values is refused with its line, and so are xend's S-expressions. Disks are sorted by
+	drive letter: a comes first, whether the prefix is hd, sd or xvd. The first four disks of an HVM guest are attached to IDE (six to SATA with hdtype="ahci"), sd disks to SCSI, and all others
 	to virtio. A paravirtual guest needs a kernel that runs without Xen, or a boot loader on its disk.
 
 *libvirt*
-	The network "default" is the bridge virbr0. The host's processor (host-passthrough, host-model) gives way to the cluster's model, and a machine's version to the
-	cluster's. Without a machine it is pc. Secure Boot is on only if the file shows that the firmware has keys. A disk of the type volume is looked for in our pool of the same name.
+	The network "default" becomes the bridge virbr0. The host CPU (host-passthrough, host-model) is replaced by the cluster's model, and a machine version by the
+	cluster's version. The machine defaults to pc. Secure Boot is on only if the file shows that the firmware has keys. A disk of type volume is looked up in the Domus pool of the same name.
 
 *proxmox*
-	/etc/pve/qemu-server/_NUMBER_.conf without its snapshots. Domus does not read storage.cfg. It looks for local, local-lvm and local-zfs at their usual places, for
-	other files below /mnt/pve, and for other volumes in the volume group or our pool that has the storage's name. Without a boot order the guest
-	tries disk, CD and network.
+	/etc/pve/qemu-server/_NUMBER_.conf, without its snapshots. Domus does not read storage.cfg. It looks for local, local-lvm and local-zfs in their default locations, for
+	other files below /mnt/pve, and for other volumes in the volume group or Domus pool that has the storage's name. The default boot order is disk, CD, network.
 
 *vmx*, *ovf*
-	SCSI and NVMe disks come to SATA, and cards of an unknown model become e1000, since such guests seldom have virtio's drivers. ESXi's _NAME_-flat.vmdk is found by
-	its descriptor; a disk in several parts must be joined with *qemu-img convert*. Of an appliance with several sizes the default one counts.
-	OVF may be of version 0.9, 1 or 2; what oVirt and VirtualBox add about CPUs, buses and MAC addresses is read too.
+	SCSI and NVMe disks are attached to SATA, and NICs of an unknown model become e1000, because such guests seldom have virtio drivers. ESXi's _NAME_-flat.vmdk is found through
+	its descriptor. Merge a split disk with *qemu-img convert* first. For an appliance with several sizes, the default size is used.
+	OVF versions 0.9, 1 and 2 are supported, including the oVirt and VirtualBox extensions for CPUs, buses and MAC addresses.
 
-# WRITING
+# EXPORT
 
-*domus guest export* names volumes by their paths on the node. For vmx and ovf, and for pools on servers, it tells the *image export* commands that make the files.
-Proxmox takes a file only in one of its storages, and the export names the command for that.
-It reads its own output, and names each key that does not come back as it was.
+*domus guest export* refers to volumes by their paths on the node. For vmx and ovf, and for pools on storage servers, it prints the *image export* commands that create the files.
+Proxmox accepts a file only in one of its storages, so the export prints the command for that too.
+The command parses its own output, and reports each key that does not survive the round trip.
+
+# PACEMAKER
+
+*domus import pacemaker* _FILE_ [_DIRECTORY_] converts Pacemaker's configuration (CIB), as printed by *cibadmin -Q*. _FILE_ may be *-* for standard input. It is limited to 16 MiB, and must have no DOCTYPE.
+The command needs no cluster and changes none.
+
+It prints a definition for each VirtualDomain and Xen resource, the rules, the commands that set everything up, and
+a list by id of what differs or has no equivalent. In JSON these are *guests*, *rules*, *commands* and *differences*.
+With _DIRECTORY_, it writes _NAME_.json and *rules* there. If one of these files exists, none is written (exit code 4).
+
+Run the command on a node of the old cluster, so that it can read the file that _config_ or _xmfile_ names, as *guest define* does.
+Without that file, sizes come from the utilization attributes, and the list names each size that is a guess. Where the CIB sets
+nothing, the Domus defaults apply. A fence parameter that may be a secret is printed as _KEY_=@_FILE_, never with its value.
+
+```
+Pacemaker                             Domus
+
+location, symmetric-cluster           prefer, forbid
+colocation                            together, apart
+mandatory order of starts             order
+group                                 together and order
+priority, resource-stickiness         priority, stick
+migration-limit                       migrate at most N per node
+migration-threshold, failure-timeout  restart_max, restart_window_s
+shutdown_timeout, timeout of stop     stop_timeout_s
+node attributes, standby              node set, node drain
+other utilization than sizes          node set, resources
+target-role                           guest start, or no such line
+stonith resource                      fence set
+```
 
 # SEE ALSO
 
-*domus*(8), *domus-storage*(7), *domus-hypervisor*(7)
+*domus*(8), *domus-guest*(5), *domus-rules*(5), *domus-storage*(7), *domus-hypervisor*(7)

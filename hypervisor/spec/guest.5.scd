@@ -2,17 +2,17 @@ domus-guest(5)
 
 # NAME
 
-domus-guest - the definition of a guest, and how it changes
+domus-guest - the definition of a guest (virtual machine), and how to change it
 
 # DESCRIPTION
 
-A definition is a JSON object, without comments and without a comma before a closing bracket. This one is whole:
+A definition is a JSON object, without comments or trailing commas. This example is complete:
 
 ```
 { "name": "web1", "memory_mib": 512, "disks": [ { "volume": "web1" } ] }
 ```
 
-*domus guest set*, *disk* and *nic* take the same keys as _KEY_=_VALUE_. There "\_mib" may be left out, sizes may have a unit, true may be "on", and _KEY_= returns to the default:
+*domus guest set*, *disk* and *nic* take the same keys as _KEY_=_VALUE_. On the command line, "\_mib" may be omitted, sizes may have a unit, "on" means true, and _KEY_= restores the default:
 
 ```
 domus guest set web1 memory=2G memory_max=8G vcpus=2 vcpus_max=8 boot=cdrom,disk
@@ -22,133 +22,176 @@ domus guest nic set web1 net0 vlan=10 mbit_per_s=100
 
 # KEYS
 
-The first value is the default. A running guest takes a key with a + at once, and all others at its next start.
+The first value is the default. Keys marked + apply to a running guest at once, and all others at its next start.
 
 ```
-  name, uuid        the uuid is drawn at the first definition, and stays
-+ description, os   for people
-+ memory_mib        at once up to what the guest was started with
-  memory_max_mib    it starts with this much, and a balloon takes the rest
-+ vcpus             1; grows at once up to vcpus_max, shrinks at a start
+  name, uuid        the uuid is generated at the first definition, and kept
++ description, os   informational
++ memory_mib        live up to the memory that the guest started with
+  memory_max_mib    memory at start; a balloon reduces it to memory_mib
++ vcpus             1; hot-plug up to vcpus_max, shrinks at the next start
   vcpus_max         all are cores of one socket
-  cpu               see PROCESSOR
-  cpu_weight        100 for each processor: its share of a busy node,
+  cpu               see CPU
+  cpu_weight        100 per vCPU: the guest's share of a busy node,
                     1 to 10000; needs --cgroup of domus-agentd(8)
   firmware          bios, uefi
   secure_boot       false; needs uefi, and trusts Microsoft's keys
-  tpm               false; a TPM 2.0, without a maker's certificate
-  uefi_vars, tpm_state   {"pool", "volume"}: see STATE
+  tpm               false; a TPM 2.0, without a manufacturer certificate
+  uefi_vars, tpm_state   {"pool", "volume"}: see UEFI AND TPM STATE
   machine           q35, pc, or a version such as pc-q35-7.2
   boot              ["disk", "cdrom"]; also "net", or one: "disk1", "net0"
-  kernel, initrd, cmdline   files that each node has; for root only
+  kernel, initrd, cmdline   files must exist on each node; root only
 + disks, nics       lists, see below; up to 16 and 8
 + cdroms            up to 4 of {"pool", "volume"}, or {} for an empty drive
   serials           1, up to 4
   vnc, balloon      true
   tablet            false; a USB tablet, for an exact pointer
   clock             utc, local (Windows)
-  guest_agent       false; see READINESS in domus(8)
+  guest_agent       false; see READINESS
   watchdog          false; see HUNG GUESTS
-+ agent_timeout_s   0: how long its agent may be silent; 5 or more
++ agent_timeout_s   0: how long the guest agent may be silent; 5 or more
 + on_silence        crash, report
-  cloud_init        false; tells cloud-init the uuid and the hostname
+  cloud_init        false; passes the uuid and the hostname to cloud-init
   hostname          the guest's name; needs cloud_init
 + on_poweroff       stop, restart
 + on_crash          restart, stop
   on_reboot         restart, stop
-+ stop_timeout_s    60: how long it has to power off
++ stop_timeout_s    60: the timeout for a shutdown
 + restart_max, restart_window_s   3 restarts in 600 s, then another node
-  resources         {"gpu": 1}: of what nodes have a fact of that name for
-  ports             see PLACES
+  resources         {"gpu": 1}: taken from the node's fact of that name
+  ports             see DEVICE ADDRESSES
 ```
 
 A disk:
 
 ```
-  pool, volume      the pool is "default" unless it is named
+  pool, volume      the pool defaults to "default"
   bus               virtio, scsi, sata (up to 6), ide (4 with the CD drives)
   readonly          false
   cache             none, writeback, writethrough, directsync
   discard           true
   serial            up to 20 characters
-+ iops, mib_per_s   limits for reading and writing together
++ iops, mib_per_s   limits for reads and writes combined
 ```
 
-A network card:
+A NIC:
 
 ```
-+ bridge            of the hosts
-  mac               follows from the uuid
++ bridge            a bridge on the hosts
+  mac               derived from the uuid
   model             virtio, e1000, e1000e, rtl8139, vmxnet3
 + vlan              1 to 4094; the guest sees untagged frames
 + mbit_per_s        a limit for each direction
 + link              up, down
 ```
 
-A guest has at most 16 volumes, with media and state. A disk on ide makes *pc* the default machine. A *vlan* needs a bridge with vlan_filtering, whose uplink carries that VLAN.
+A guest has at most 16 volumes, including media and UEFI and TPM state. A disk on ide makes *pc* the default machine. A *vlan* needs a bridge with vlan_filtering whose uplink carries that VLAN.
 
-A *mac* that another guest has on the same bridge is refused. Guests that share one from an earlier version keep it, and *domus check* names them.
+A *mac* that another guest uses on the same bridge is refused. Duplicates from an earlier version are kept, and *domus check* reports them.
+
+# KEYS AND FACTS
+
+*domus guest set* stores a name that is not a key as a fact (a tag for rules), like *guest fact*. A name that resembles a key fails with exit code 2, unless a guest or a rule already uses such a fact.
+
+A key is also stored as a fact, whatever its value, if the guest or the rules already use a fact of that name. This does not apply to the keys of the first release (see *DEVICE ADDRESSES*).
+*os*, *description* and *hostname* are always stored as facts too.
+
+# READINESS
+
+A guest is running long before its services are. With *"guest_agent": true*, the guest can report that it is *ready*, so that other guests can wait for it
+(*order* _GUESTS_ *ready* *then* _GUESTS_ in *domus-rules*(5)).
+
+The guest is ready while any program in it holds the virtio serial port _org.qemu.guest_agent.0_ open. That is the port of the QEMU guest agent.
+Readiness survives migrations and restarts of the Domus agent, and ends when the guest reboots.
+
+A distribution's guest agent opens the port early during boot. To make the guest ready only when its database is, start the guest agent after the database.
+Alternatively, hold the port open with another program, such as this systemd unit in the guest:
+
+```
+[Unit]
+After=postgresql.service
+Requires=postgresql.service
+[Service]
+ExecStart=sleep infinity
+StandardInput=file:/dev/virtio-ports/org.qemu.guest_agent.0
+[Install]
+WantedBy=multi-user.target
+```
+
+The port is a device, so the guest gets it at the first start after the key is set. It is off by default because it changes the virtual hardware,
+and agents that are not yet updated could not take such a guest over.
 
 # HUNG GUESTS
 
-Three things count as a crash. Domus ends the process and sends an alert; *on_crash* and *restart_max* say what follows, and *domus why* names the cause.
+Three conditions count as a crash. Domus kills the process and sends an alert. *on_crash* and *restart_max* determine what follows, and *domus why* shows the cause.
 
-*A panic.* Each guest has the device pvpanic, by which its kernel tells of one.
+*Kernel panic.* Every guest has a pvpanic device, through which its kernel reports a panic.
 
-*The watchdog runs out.* With *"watchdog": true* the guest has an Intel 6300ESB. The guest starts it and sets its time, for example with RuntimeWatchdogSec=30 in systemd's _system.conf_. It needs the driver i6300esb,
-which Debian's cloud kernel lacks. The watchdog stands still while the guest does.
+*Watchdog timeout.* With *"watchdog": true*, the guest has an Intel 6300ESB watchdog. The guest starts it and sets its timeout, for example with RuntimeWatchdogSec=30 in systemd's _system.conf_.
+It needs the driver i6300esb, which Debian's cloud kernel lacks. The watchdog is paused while the guest is.
 
-*The agent is silent.* With *agent_timeout_s*, Domus pings qemu-guest-agent every 2 s. A minute is a good time: a guest that swaps answers late. With *"on_silence": "report"* the guest is left running, and there is only an event and an alert.
+*Guest agent timeout.* With *agent_timeout_s*, Domus pings qemu-guest-agent every 2 s. One minute is a good timeout, because a swapping guest answers late.
+With *"on_silence": "report"*, the guest keeps running, and Domus only logs an event and sends an alert.
 
-Silence counts only while the guest holds the agent's port open. So a guest that boots or shuts down, or whose agent has ended, is not silent; but a program that only holds the port open is. The count begins anew
-after a pause, a freeze, a migration, a snapshot, a backup or a save. It also rests while the node has no majority, and while another program of the host speaks with the agent.
+The timeout runs only while the guest holds the agent's port open. It therefore does not affect a guest that is booting or shutting down, or whose agent has exited.
+It does affect a guest in which a program merely holds the port open. The timer restarts after a pause, a freeze, a migration, a snapshot, a backup or a save.
+It is suspended while the node has no quorum, and while another program on the host talks to the guest agent.
 
-# CHANGES
+# CHANGES AND HOT-PLUG
 
-The ledger keeps two definitions of a running guest: the one that it runs with, also after a migration, and the one for its next start. *guest show* names the differences. Each cold start counts: *guest reboot*, and a restart after a crash or a node's loss. *guest reset* and a reboot inside the guest do not.
+The ledger (the replicated cluster database) keeps two definitions of a running guest. The active one also applies after a migration; the pending one applies from the next start. *guest show* lists the differences.
+Every cold start applies pending changes: *guest reboot*, and a restart after a crash or the loss of a node. *guest reset* and a reboot inside the guest do not.
 
-Disks on virtio or scsi and cards are plugged in at once, and media change at once. A new CD drive waits. Linux uses a new processor once that is set online in /sys/devices/system/cpu.
+NICs and virtio or scsi disks are hot-plugged, and media change at once. A new CD drive waits for the next start. Linux uses a new vCPU once it is set online in /sys/devices/system/cpu.
 
-The guest has 15 s to let go of a device: unmount a disk first. If any part of a change fails, all of it is taken back. If the guest ejects a device later, Domus plugs it in again.
+The guest has 15 s to release a device, so unmount a disk first. If any part of a change fails, the whole change is rolled back. If the guest ejects a device later, Domus plugs it in again.
 
-A balloon only asks, and a guest without its driver uses all of *memory_max_mib*. So the nodes keep room for all of it. More memory than any node has room for is refused while the guest runs, since it could not start again.
+Ballooning is cooperative: a guest without the driver uses all of *memory_max_mib*. The nodes therefore reserve the full amount.
+A running guest cannot be given more memory than any node has available, because it could not start again.
 
-# PLACES
+# DEVICE ADDRESSES
 
-Guests name their cards by PCI addresses, so a device keeps its place. Domus writes that as *slot* (the number in disk1 or net0), and as *port* or *address*. Leave these keys as they are, and out of new devices.
+Guests name their NICs by PCI address, so each device keeps its address. Domus records it as *slot* (the number in disk1 or net0), and as *port* or *address*. Do not change these keys, and omit them for new devices.
 
-A new disk that stands in the list where a dropped one stood gets that one's place, so the guest numbers its disks as before. This holds for a stopped guest, for *--later* and for *domus apply*. A disk that is plugged into a running guest gets a free place.
+A new disk at the list position of a removed disk inherits its address, so the guest numbers its disks as before. This applies to a stopped guest, to *--later* and to *domus apply*. A hot-plugged disk gets a free address.
 
-A device on a *port* can be unplugged. A guest starts with eight empty ports, unless *ports* gives their whole number. When all are taken, a new device waits for the next start, which brings more.
+A device on a *port* can be hot-unplugged. A guest starts with eight empty ports, unless *ports* sets the total number. When all ports are in use, a new device waits for the next start, which adds more.
 
-A file with only the keys of the first release (name, uuid, memory_mib, vcpus, cpu, kernel, initrd, cmdline, vnc, guest_agent, resources, the keys about ends and restarts; pool, volume, readonly; bridge, mac) keeps that release's *address* on the main bus for each device. Such a device is removed at the next start, and a card loses its link until then. Virtio drivers from before 2015 work only there, or with machine=pc.
+A file that has only the keys of the first release keeps that release's *address* on the main bus for each device. These keys are name, uuid, memory_mib, vcpus, cpu, kernel, initrd, cmdline, vnc, guest_agent, resources
+and the keys for stops and restarts; pool, volume and readonly; bridge and mac. Such a device is removed only at the next start, and a NIC's link is down until then.
+Virtio drivers from before 2015 work only on the main bus, or with machine=pc.
 
-The *layout* is the machine that a process was started with. Layout 1 has no ports, no balloon and no room for processors: earlier versions start it, and so does a cluster that still has one of their agents. Such a guest migrates as it is, and gets layout 2 at its next start. Both layouts mean the machine types of QEMU 7.2, whichever QEMU a node has.
+The *layout* is the virtual hardware that a process was started with. Layout 1 has no ports, no balloon and no vCPU hot-plug. Earlier versions start layout 1, and so does a cluster that still has an agent of such a version.
+Such a guest migrates unchanged, and gets layout 2 at its next start. Both layouts use the machine types of QEMU 7.2, whichever QEMU a node has.
 
-# PROCESSOR
+# CPU
 
-A new guest gets the best model that all nodes offer completely, with the flags against Spectre that all have. It keeps that model, and runs only on nodes that offer it. *cpu=best* chooses anew, for instance after an older node has joined. Guests of earlier versions keep Nehalem, and so do new ones while a node has never reported.
+A new guest gets the best CPU model that all nodes fully support, with the Spectre mitigation flags that all nodes have. It keeps that model, and runs only on nodes that support it.
+*cpu=best* selects the model again, for example after an older node has joined. Guests from earlier versions keep Nehalem. New guests also get Nehalem while any node has never reported its models.
 
-A new host kernel can stop offering a flag. If no running node offers it, the guest is started without that flag, and the alert _cpu-flags_ says so. *guest show* lists the flag as dropped until the guest stops; the definition keeps it.
+A new host kernel can stop offering a flag. If no running node offers the flag, the guest starts without it, and Domus sends the alert _cpu-flags_. *guest show* lists the flag as dropped until the guest stops; the definition keeps it.
 
-A node without KVM offers only old models, so all new guests get such a model. Systems that need x86-64-v3 do not boot on it, and *guest install* warns of that. *cpu=Haswell* gives one guest a newer model.
+A node without KVM offers only old models, so all new guests get an old model. Systems that need x86-64-v3 do not boot on it, and *guest install* warns about that. *cpu=Haswell* gives one guest a newer model.
 
-*cpu* may also name any model of QEMU, such as "host" or "Haswell,+aes". A node that lacks such a model, or a bridge, is named in a warning, and the guest may still start there. A node that lacks UEFI, a TPM or the machine type gets no such guest. *node show --json* lists what a node *offers*.
+*cpu* may also name any QEMU model, such as "host" or "Haswell,+aes". If a node lacks that model or a bridge, Domus warns, but may still start the guest there.
+A guest is never placed on a node that lacks the UEFI, TPM or machine type that it needs. *node show --json* lists what a node *offers*.
 
 A running guest, or its saved memory, moves only to a node that has:
 
 - the same accelerator and the same CPU vendor;
 - the same or a newer QEMU than the guest's process;
-- for a guest with its own *cpu*: that whole model and the features added to it, or else every CPU feature of the guest's present node. "host" and "max" always need every feature.
+- for a guest with its own *cpu*: that whole model and its added features, or else every CPU feature of the guest's current node. "host" and "max" always need every feature.
 
-This holds for *guest migrate*, drains, balancing, failback, updates and Pacemaker's migrations. *domus why* and *domus plan* name what a node lacks. What a node has not reported counts as compatible. *guest migrate --force* overrides the check. A cold start, such as the recovery after a node's loss, may go to any vendor.
+This check applies to *guest migrate*, drains, balancing, failback, updates and Pacemaker's migrations. *domus why* and *domus plan* show what a node lacks. Anything that a node has not reported counts as compatible.
+*guest migrate --force* overrides the check. A cold start, such as the recovery after the loss of a node, may use any vendor.
 
-# STATE
+# UEFI AND TPM STATE
 
-UEFI variables and the TPM's state lie in raw volumes of 4 MiB, which the command line makes in the pool of the first disk: _NAME_-uefi or _NAME_-secureboot, and _NAME_-tpm. They go along with migrations, snapshots and clones. They need a folder or a volume group, and the packages ovmf and swtpm on each node.
+UEFI variables and TPM state are stored in raw volumes of 4 MiB: _NAME_-uefi or _NAME_-secureboot, and _NAME_-tpm. *domus* creates them in the pool of the first disk.
+Migrations, snapshots and clones include them. They need a directory or volume group pool, and the packages ovmf and swtpm on each node.
 
-Switching *secure_boot* gives the guest fresh variables, without its boot entries. The old volume is kept, and is used again if you switch back.
+Changing *secure_boot* gives the guest fresh variables, without its boot entries. The old volume is kept, and is used again if you change back.
 
 # SEE ALSO
 
-*domus*(8), *domus-install*(7), *domus-hypervisor*(7)
+*domus*(8), *domus-install*(7), *domus-hypervisor*(7), *domus-migration*(7)
