@@ -8,7 +8,7 @@ domus-helpers - programs that domus and domus-agentd start
 
 # DESCRIPTION
 
-You may see these programs in a list of processes. Do not run them by hand: their arguments change between versions. Each has to lie in the folder of the program that starts it.
+You may see these programs in a process list. Do not run them by hand: their arguments change between versions. Each must be in the directory of the program that starts it.
 
 *domus-dm*
 	Maps and unmaps the volumes of a volume group. See *domus-storage*(7).
@@ -29,7 +29,7 @@ You may see these programs in a list of processes. Do not run them by hand: thei
 	Asks an iSCSI server for its disks.
 
 *domus-osinfo*
-	Finds out which system an ISO holds. See *domus-install*(7).
+	Detects which operating system an ISO holds. See *domus-install*(7).
 
 # SEE ALSO
 

@@ -4,7 +4,7 @@ ocf_domus_guest(7)
 
 # NAME
 
-ocf:domus:guest - Pacemaker runs a guest of Domus
+ocf:domus:guest - Pacemaker resource agent for a Domus guest
 
 # SYNOPSIS
 
@@ -18,13 +18,13 @@ pcs resource create web1 ocf:domus:guest config=/etc/domus/web1.json \\
 Pacemaker decides where the guest runs. Domus starts, stops and migrates it, and lets it run on one node only. Each node runs *domus-agentd*(8) under the name
 that it has in Pacemaker.
 
-The first start defines the guest from *config*, with Pacemaker as its manager. A guest that Domus has already needs *domus guest manage* _GUEST_ *pacemaker*
-before its resource is made. To give it back while it runs: *domus guest manage* _GUEST_ *domus*, then delete the resource.
+The first start defines the guest from *config*, with Pacemaker as its manager. A guest that already exists in Domus needs *domus guest manage* _GUEST_ *pacemaker*
+before its resource is created. To return a running guest to Domus, run *domus guest manage* _GUEST_ *domus*, then delete the resource.
 
 # PARAMETERS
 
 *config* (or *xmfile*)
-	Absolute path of the guest's definition, a JSON file as in *domus*(8). A changed file takes effect at the next start. The ledger keeps the sums of the last
+	Absolute path of the guest's definition, a JSON file as in *domus-guest*(5). A changed file takes effect at the next start. The ledger (the replicated cluster database) keeps the checksums of the last
 	32 files, and ignores one that a later file has replaced: it is another node's old copy. To return to an earlier text, add an empty line to it.
 
 *name*
@@ -37,7 +37,7 @@ before its resource is made. To give it back while it runs: *domus guest manage*
 	Programs, separated by blanks, that check the guest's services. Unlike with VirtualDomain, only *start* and a *monitor* with *OCF_CHECK_LEVEL=10* run them.
 
 *migration_speed*, *migration_downtime*
-	MiB/s, and the milliseconds of downtime that a migration aims at first (5000 at most). 0 is Domus's default.
+	MiB/s, and the milliseconds of downtime that a migration initially targets (5000 at most). 0 is Domus's default.
 
 *migration_network_suffix*, *node_ip_attribute*
 	The stream goes to the address of the target's name with this suffix (n2-fast.example.org), or to the address in this node attribute. Default: the ring's.
@@ -50,27 +50,27 @@ before its resource is made. To give it back while it runs: *domus guest manage*
 
 All but *config* and *name* can be changed without a restart of the guest.
 
-Each node notes the guest's name in _/run/domus/resources_ whenever it reads *config*, and uses that note when the file is gone. Without the file, the note and the agent,
+Each node records the guest's name in _/run/domus/resources_ whenever it reads *config*, and uses that record when the file is gone. Without the file, the record and the agent,
 any guest on the node could be this resource's. The action then waits for the agent, and fails with 1 at its timeout. *name* avoids that.
 
 # ACTIONS
 
 *start*
-	Waits until shortly before its timeout for the agent, the majority, and the proof that the last owner is off; then for the guest's word (*guest_agent*) and
+	Waits until shortly before its timeout for the agent, quorum, and the proof that the last owner is off; then for the guest's readiness (*guest_agent*) and
 	the scripts. A guest that runs on another node is migrated here.
 
 *stop*
-	Needs neither agent nor majority. It fails only if the process does not end, or if a QEMU without a readable run record could be the guest. On the source
+	Needs neither the agent nor quorum. It fails only if the process does not exit, or if a QEMU without a readable run record could be the guest. On the source
 	of a migration it cancels that and stops the guest; on the target it only cancels. It leaves a guest alone that the agent knows to be Domus's or another
 	resource's.
 
 *monitor*
-	Looks at the run record and the process: a paused or frozen guest is there. At depth 10 it also runs the scripts, and asks the agent, if that answers, for
-	the guest's word.
+	Checks the run record and the process. A paused or frozen guest counts as running. At depth 10 it also runs the scripts, and asks the agent, if that answers, for
+	the guest's readiness.
 
 *migrate_to*, *migrate_from*
 	A migration that fails, or would outlast the timeout, leaves the guest running at its source. Only with *on-fail=block* does Pacemaker leave it there too.
-	The agent cleans the failure up once the migration is over; Pacemaker then tries again for as long as its constraints ask for the move.
+	The agent cleans the failure up once the migration is over; Pacemaker then retries for as long as its constraints ask for the move.
 	Pacemaker 2.1.5 shows no exit reason for these two actions: *domus why* has it.
 
 # EXIT CODES
@@ -79,20 +79,20 @@ any guest on the node could be this resource's. The action then waits for the ag
 :[ *when*
 :[ *Pacemaker then*
 |  1
-:  no agent, majority or proof in time; no room; QEMU fails; a failed migration or script; not known whether the guest runs
+:  no agent, quorum or proof in time; no capacity; QEMU fails; a failed migration or script; not known whether the guest runs
 :  recovers it
 |  2
-:  *config* is no definition
+:  *config* is not a valid definition
 :  tries another node
 |  4
 :  not run as root
 :  tries another node
 |  5
-:  *domus*, *config* or a script is missing; the node is no member, or an arbiter
+:  *domus*, *config* or a script is missing; the node is not a member, or an arbiter
 :  tries another node
 |  6
 :  unknown guest or volume; bad parameter; a clone; another manager or another resource has the guest
-:  waits for a person
+:  waits for an operator
 |  7
 :  *monitor*: the guest certainly has no process here
 :  starts it

@@ -6,8 +6,9 @@ domus-api - the local API of the agent
 
 # DESCRIPTION
 
-*domus-agentd*(8) answers requests on a local socket. *domus*(8) uses nothing else, so a program can do all that a person can. For programs that
-rather start a command, *domus* prints every answer as JSON with *--json*.
+*domus-agentd*(8) answers requests on a local socket. Most subcommands of *domus*(8) call one method. Others are implemented in the client, so the API has no single method for them:
+plans and comparisons, access to local files and consoles, and workflows such as *guest install*, *guest clone*, *backup restore* and *apply*.
+For those, run *domus* with *--json*.
 
 # TRANSPORT
 
@@ -21,36 +22,36 @@ libqb header and a JSON text. A reply comes in one or more messages: the header'
 	refusal: {"id":N, "ok":false, "code":"not-found", "error":"one line", "index":I, ...}
 
 _index_, _term_
-	What had been applied at the node that answers.
+	The position in the ledger (the replicated cluster database) that the answering node had applied.
 
 _age_ms_
-	Milliseconds since that node last heard a majority; -1: never.
+	Milliseconds since that node last heard from a majority; -1: never.
 
 _current_
 	False when that node cannot know whether more has happened elsewhere.
 
 _now_us_
-	The clock by which ages count: the wall clock, or ledger time where that is ahead.
+	The clock from which ages are computed: the wall clock, or ledger time where that is ahead.
 
 _request_
-	In a refusal with the code _unknown_: the order's id, for the method *request*.
+	In a refusal with the code _unknown_: the request's id, for the method *request*.
 
 All times are microseconds since 1970, UTC.
 
 # ROLES
 
-root and the user of the agent may do everything. Members of the group _domus_ may *read* and *operate*. Nobody else can connect. *root* is needed where the
-agent reads, writes or runs what the caller names, and where secrets are told.
+root (uid 0) may do everything. Members of the group _domus_ may *read* and *operate*. Nobody else can connect. *root* is needed where the
+agent reads, writes or runs what the caller names, and where secrets are returned.
 
 # METHODS
 
-All parameters are checked, and unknown ones are refused; "?" marks those that may be left out. An order (role operate) answers {"index":I} once it has been
+All parameters are checked, and unknown ones are refused; "?" marks those that are optional. A request that changes state (role operate) answers {"index":I} once it has been
 applied, on whichever node.
 
-A method that only reads takes _current_ (true) as well: then its answer holds everything that was answered as done before the request came, or the request is refused
+A method that only reads takes _current_ (true) as well: then its answer holds every change that was acknowledged before the request arrived. The request is refused
 with _not-quorate_ when that cannot be shown within 5 s.
 
-_as_of_ is the index of the state from which an order was planned: the order is refused with _busy_ when a node or a guest has changed since.
+_as_of_ is the index of the state from which a request was planned: the request is refused with _busy_ when a node or a guest has changed since.
 
 @METHODS@
 
@@ -59,7 +60,7 @@ _as_of_ is the index of the state from which an order was planned: the order is 
 CLUSTER
 	{cluster, node, id, role, current, why_not, leader, quorate, open, term, voters:[{name, votes, arbiter}], committed, applied, waiting, digest, version, level,
 	nodes:[NODE], guests:[GUEST], operations:[{id, kind, node, subject, deadline_us}], alarms:[text], forced, disarmed}.
-	_version_ and _level_ are of the agents' messages: spoken now, and by all for good. _forced_ is null or {at, off, index, time_us} of the last
+	_version_ and _level_ are versions of the agents' protocol: the one in use now, and the one that all agents have permanently agreed on. _forced_ is null or {at, off, index, time_us} of the last
 	ledger.force; _disarmed_ is null or {by, index, time_us}.
 
 UPDATE
@@ -70,35 +71,35 @@ UPDATE
 NODE
 	{name, id, state, drain, since_us, guests, memory_mib, memory_used_mib, cpus, leader, facts, silent, incarnation, fence_agent, fence_wanted, proof, version,
 	arbiter, going, successor, shutdown}.
-	_going_ is null, or leaves, removed or replaced: a voter that is to be none. _shutdown_ is null, or migrate, stop or wait: what becomes of its guests.
+	_going_ is null, or leaves, removed or replaced: a voter that is being removed. _shutdown_ is null, or migrate, stop or wait: what becomes of its guests.
 	node.show adds _guard_, as guard.status has it; so do lists while the guard is on.
 
 GUEST
 	{name, state, desired, node, memory_mib, vcpus, wants_move, wanted_node, since_us, drains_again_us, reason, ready, move, manager, resource}.
-	Only the guest's own node gives the _state_ frozen. _manager_ is domus, pacemaker or nobody; _resource_ is null or the resource of Pacemaker that gave the last order.
+	Only the guest's own node gives the _state_ frozen. _manager_ is domus, pacemaker or nobody; _resource_ is null or the resource of Pacemaker that made the last request.
 	_ready_ is null for a guest without guest_agent. _move_ is null or {phase, from, to, sent, loaded, began_us, downtime_ms, total_ms, progress}, and
-	_progress_, which only the source tells, {sent_bytes, total_bytes, remaining_bytes}. _drains_again_us_ is 0, or the time at which a migration away from a
-	drained node is tried again.
+	_progress_, which only the source reports, {sent_bytes, total_bytes, remaining_bytes}. _drains_again_us_ is 0, or the time at which a migration away from a
+	drained node is retried.
 
 VOLUME
 	{pool, name, size, state, reason, access, guest, guests, nodes, format, sparse, shared, base, doing, per_cent, snapshots:[{name, size, time_us}]}.
-	_base_ is null or the volume of its pool that it is a thin copy of. _doing_ is null or what is being done to it. _guests_ are all that are defined with
+	_base_ is null or the volume of its pool that it is a linked clone of. _doing_ is null or its current task. _guests_ are all that are defined with
 	it, and _guest_ is null or one of them. Where they apply it has _created_ (a ledger index), _created\_empty_, and _out\_of\_reach_ (no online node reaches it).
 
 BACKUP
-	Its backup.json, with _directory_, _ours_, and where they apply _owner_ (the guest's present name), _namesake_, _expired_ and _problem_.
+	Its backup.json, with _directory_, _ours_, and where they apply _owner_ (the guest's current name), _namesake_, _expired_ and _problem_.
 
 LEDGER
 	{node, role, term, promised, open, why_not, committed, applied, digest, cluster_id, store, log:{first, last, durable, entries, bytes},
 	snapshot:{index, term, bytes}, database_bytes, writes:{count, p50_us, p99_us, max_us}, voters:[{name, node, votes, store, here, leader, silent, regressed,
 	acked}], alarms:[text]}
 
-Later versions may add members to any of them, and never take one away.
+Later versions may add members to any of them, and never remove one.
 
 # OUTLINES
 
-*domus export* prints what planning needs of a cluster, and *--from* reads it; other programs may write one by hand or by their own means. It holds no secrets, no
-specifications and nothing that is under way. "?" marks members that may be left out or null; unknown ones are refused.
+An outline holds what planning needs to know of a cluster. *domus export* prints it, and *--from* reads it; other programs may generate one. It holds no secrets, no
+guest definitions and no operations in progress. "?" marks members that are optional or null; unknown ones are refused.
 
 	{"format":"domus-outline", "version":1, cluster?, index?, time_us?, policy?, level?, disarmed?, steady?, ring_ms?, nodes:[...], pools?:[...], guests:[...]}
 
@@ -106,27 +107,27 @@ _steady_: the cluster has that timing profile. _ring_ms_: corosync's token timeo
 
 A node
 	{name, memory_mib, id?, cpus?, state?, ruled?, since_us?, fenced_by?, facts?, guard_lease_ms?, guard_ring_ms?, guard_disk_ms?, guard_watchdog_s?, guard_least_ms?, guard_bite_ms?, guard_tested?, offers?}.
-	_state_ is online (the default), maintenance, away, lost, fenced or arbiter. _ruled_: a rule and not a person keeps it in maintenance. Without _fenced_by_ and _guard_lease_ms_ a
-	person has to confirm that the node is off.
+	_state_ is online (the default), maintenance, away, lost, fenced or arbiter. _ruled_: a rule, not an operator, keeps it in maintenance mode. Without _fenced_by_ and _guard_lease_ms_ an
+	operator has to confirm that the node is off.
 
 A guest
 	{name, memory_mib, vcpus?, desired?, state?, node?, since_us?, facts?, needs?, restart_max?, restart_window_s?, ran?, guest_agent?, ready?, qcow2_disks?,
 	last_node?, home?, manager?, disks?:[{pool, site?}], failed_moves?:[{node, until_us}], failures?:[{node, time_us, start}], last_move?:{total_ms, downtime_ms},
 	cpu?, wants?, dropped?, hypervisor?, saved?:{cpu?, host?, dropped?}, unrestored?}.
-	_state_ is running (the default for a guest with a node), paused, io-error, stopped (the default for others), recovering or held. What is under way is written as
-	what it will be. _desired_ is running (the default), stopped or paused.
+	_state_ is running (the default for a guest with a node), paused, io-error, stopped (the default for others), recovering or held. An operation in progress is written as
+	its result. _desired_ is running (the default), stopped or paused.
 
 A pool
 	{name, seen:[{node, site}]}. A replicated pool also has holders:[{node}], and a disk of it may name a node as _stale_.
-	Only pools that are not the same on all nodes are listed, and only their _disks_. Nodes with equal _site_ share one folder or
-	volume group; 0 means that the node lacks the pool. A guest runs only on nodes that have the sites of its disks.
+	Only pools that are not the same on all nodes are listed, and only their _disks_. Nodes with equal _site_ are one storage domain: they share one directory or
+	volume group. 0 means that the node lacks the pool. A guest runs only on nodes that are in the storage domains of its disks.
 
 _offers_, _wants_, _dropped_ and _host_ are arrays of words as *node show --json* lists them, such as "vendor:GenuineIntel". Words that all nodes offer are left out.
 "feature:avx2" is a feature of the host's CPU, which counts for guests with a model of their own; "flag:pcid" is one that the cluster may add to the model that it chooses.
 _cpu_ is the guest's own model, _hypervisor_ the version of its QEMU if that is not its node's, and _host_ what the node offered on which the memory was _saved_.
 
 _facts_ are {name:value}: true, false, a whole number, or a text as *domus node set* takes it. _needs_ are {name:number}. _policy_ is the text of the rules. From _level_ 5
-on the memory that QEMU takes needs room too, also for each of _qcow2_disks_, but not on _last_node_, where the guest's last process was. Guests that must be
+on the memory that QEMU itself uses counts too, also for each of _qcow2_disks_, but not on _last_node_, where the guest's last process was. Guests that must be
 together migrate as one, and a guest remembers its _home_ (*failback* in *domus-rules*(5)), from _level_ 5 on too.
 
 # CODES
@@ -145,19 +146,19 @@ together migrate as one, and a guest remembers its _home_ (*failback* in *domus-
 :  malformed, or used wrongly
 |  not-found
 :  3
-:  nothing of that name is there
+:  no object has that name
 |  exists, refused, busy
 :  4
-:  makes no sense in this state, or not now
+:  not possible in this state, or not now
 |  not-quorate
 :  5
-:  the node cannot reach the majority, or has not caught up
+:  the node has no quorum, or has not caught up
 |  unknown
 :  6
 :  timed out: it may still happen
 |  no-agent
 :  7
-:  made by the client: no agent answers here
+:  generated by the client: no agent answers here
 |  denied
 :  8
 :  the caller's role does not allow it
@@ -165,7 +166,7 @@ together migrate as one, and a guest remembers its _home_ (*failback* in *domus-
 # LIMITS
 
 A request has at most 128 KiB and 16 nested levels. A client may have 16 unanswered requests and sends at most 500 in a second; 64 clients can be connected.
-An order whose outcome is not known after 30 s is answered with _unknown_.
+A request whose outcome is not known after 30 s is answered with _unknown_.
 
 # SEE ALSO
 

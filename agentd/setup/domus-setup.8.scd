@@ -4,7 +4,7 @@ domus-setup(8)
 
 # NAME
 
-domus-setup - from an empty host to a member of a cluster, and back
+domus-setup - create, join or leave a cluster
 
 # SYNOPSIS
 
@@ -15,22 +15,22 @@ domus-setup - from an empty host to a member of a cluster, and back
 
 # DESCRIPTION
 
-On the first host, *domus setup* looks at networks, storage, processors, watchdog and clock. It proposes a cluster, shows each file and command, and goes on after a yes.
-It ends with the warnings of *domus check* and a line to paste on the next host. That host prints the line for the one after it.
+On the first host, *domus setup* inspects networks, storage, CPUs, watchdog and clock. It proposes a cluster, shows each file and command, and asks for confirmation.
+It ends with the warnings of *domus check* and a join command to paste on the next host. That host prints the command for the one after it.
 
-Setup does only what the host lacks. So a second run finishes one that failed, adds a pool, a bridge or the guard later, or just prints a new line.
+Setup does only what the host lacks. So a second run finishes one that failed, adds a pool, a bridge or the guard later, or just prints a new join command.
 
-A node is named after its host, so give each host its own name first. A firewall between the hosts has to pass UDP 5405 and 5406 (the ring's links), and TCP 61000 to 61100 (migrations and joins).
+A node is named after its host, so give each host its own name first. A firewall between the hosts must allow UDP 5405 and 5406 (the links of the corosync ring), and TCP 61000 to 61100 (migrations and joins).
 
 # OPTIONS
 
 *--name* _NAME_
-	Of the cluster. Default: that of an existing ring, else domus.
+	The cluster's name. Default: that of an existing ring, else domus.
 
 *--address* _IP_[,_IP_]
-	This host's addresses in the ring, one for each link. Every later host needs an address in each of these networks. Default: the default route's network and one more; a newcomer takes the addresses by which it reaches the others.
+	This host's addresses in the ring, one for each link. Every later host needs an address in each of these networks. Default: the default route's network and one more; a joining host uses the addresses by which it reaches the others.
 
-	To drop the second link later, delete the lines *ring1\_addr* from corosync.conf on all hosts, and say *corosync-cfgtool -R*.
+	To drop the second link later, delete the lines *ring1\_addr* from corosync.conf on all hosts, and run *corosync-cfgtool -R*.
 
 *--timing* *steady*|*fast*
 	The timing profile; see *domus-timing*(7). Default: steady for a new cluster. An existing cluster keeps its profile, and an existing ring its token, unless this option is given on a member.
@@ -39,81 +39,81 @@ A node is named after its host, so give each host its own name first. A firewall
 	Corosync's _token_, 300 to 10000. Default: that of the profile. A join measures the round trip, and raises the timeout on all hosts if it is shorter than 40 of them.
 
 *--bridge-on* _NIC_|*none*
-	The card, bond or VLAN that carries the guests. Default: a bridge that is there, else a new br0 on the interface of the default route. If the inviting host has chosen another interface, a newcomer takes the one of that name.
+	The NIC, bond or VLAN that carries the guests. Default: an existing bridge, else a new br0 on the interface of the default route. If the inviting host has chosen another interface, a joining host uses the one of that name.
 
-*--pool* _PLACE_|*none*
-	Where the pool *default* keeps volumes. Default: a folder domus on a mounted NFS, Ceph, Gluster, GFS2 or OCFS2, else none.
+*--pool* _STORAGE_|*none*
+	Where the pool *default* keeps volumes. Default: a directory _domus_ on a mounted NFS, Ceph, Gluster, GFS2 or OCFS2, else none.
 
-	_SERVER_:/_EXPORT_ is mounted at /srv/domus by NFS, with a line in /etc/fstab. The host keeps trying if the server boots later, and the bare mount point is made immutable. The server has to allow root (no\_root\_squash).
+	_SERVER_:/_EXPORT_ is mounted at /srv/domus by NFS, with a line in /etc/fstab. The host retries the mount if the server boots later, and the bare mount point is made immutable. The server has to allow root (no\_root\_squash).
 
-	/_FOLDER_ is one that all hosts see under that path.
+	/_DIRECTORY_ is a directory that all hosts see under that path.
 
 	/dev/_DISK_ is an empty disk that all hosts reach. It becomes the volume group domus; see *domus-storage*(7).
 
-	Hosts that join later mount the pool's NFS by themselves. On those that are members already, repeat the option.
+	Hosts that join later mount the pool's NFS export automatically. On existing members, repeat the option.
 
 *--guard* *on*|*soft*|*off*
-	Fail over by watchdogs, from the third host on; see *domus-guard*(7). *soft* loads and accepts softdog. Default: on if the first host has a hardware watchdog.
+	Enables the guard (watchdog self-fencing), from the third host on; see *domus-guard*(7). *soft* loads and accepts softdog. Default: on if the first host has a hardware watchdog.
 
 *--arbiter*
 	With *--join*: this host votes, and gets no guests, bridge or pool.
 
 *--invite* _SECONDS_
-	How long the next host's token lasts; at most and by default 1800. With 0 there is none, and this host's earlier one ends.
+	How long the next host's token is valid. The default and the maximum is 1800. With 0 no token is issued, and this host's previous token is revoked.
 
 *--yes*, *--dry-run*
-	Do not ask; only show the plan.
+	*--yes* skips the confirmation. *--dry-run* only shows the plan.
 
 *--json*
 	Prints an object whose _result_ has _cluster_, _node_, _token_, and the texts _facts_, _proposal_, _steps_ and _left_. All else goes to the standard error.
 
-The exit statuses are those of *domus*(8). Work that is left to a person is no failure.
+The exit statuses are those of *domus*(8). Remaining manual steps are not a failure.
 
 # JOINING
 
-A token is an address and a secret of 256 bits. The secret is the pre-shared key of a TLS 1.3 connection, so it proves each host to the other. Only a process of the inviting host knows it.
-The token ends with its time, with that host's next token or reboot, or when a host is let in. Reading the plan and saying no does not use it up.
+A token is an address and a secret of 256 bits. The secret is the pre-shared key of a TLS 1.3 connection, so it authenticates each host to the other. Only a process of the inviting host knows it.
+The token expires after its time, when that host issues another token or reboots, or when a host joins with it. Declining the plan does not use it up.
 
-*A person who has the token can join, and then controls the cluster.* Setup wipes it from its command line at once, but sudo and the shell's history keep it. *--join -* reads it from the input.
+*Anyone who has the token can join, and then controls the cluster.* Setup wipes it from its command line at once, but sudo and the shell's history keep it. *--join -* reads it from standard input.
 
-The inviting host has the newcomer added to every corosync.conf, reloads the ring, and sends the key. The ring does not stop. All listed hosts have to be in the ring, with their agents.
-If the newcomer is not in the ring after 60 s, both sides take their changes back. *two\_node* is set for two hosts and removed for three.
+The inviting host has the new host added to every corosync.conf, reloads the ring, and sends the key. The ring does not stop. All listed hosts have to be in the ring, with their agents.
+If the new host is not in the ring after 60 s, both sides roll their changes back. *two\_node* is set for two hosts and removed for three.
 
-A host that was installed anew joins the same way, with its old name and addresses.
+A host that was reinstalled joins the same way, with its old name and addresses.
 
-## A ring that exists
+## An existing ring
 
-Setup replaces no corosync.conf but Debian's sample. Say *domus setup* on one host of the ring, and *--join* on the others. Setup adds further hosts to a ring that was written by hand.
+Setup replaces no corosync.conf but Debian's sample. Run *domus setup* on one host of the ring, and *--join* on the others. Setup adds further hosts to a ring that was written by hand.
 It edits no ring of Pacemaker or Proxmox, and none with a quorum device: add the host with their tools first.
 
 # THE BRIDGE
 
 The bridge takes over the interface's MAC address, addresses and routes. With ifupdown, setup rewrites the interface's stanza. With systemd-networkd it adds the files 0-domus-\* to /etc/systemd/network.
 
-*The old network returns after 30 s unless you type yes*, also if your terminal has died. With *--yes* setup confirms by itself, once the address is back and the gateway or the inviting host answers.
+*The old network returns after 30 s unless you type yes*, also if your terminal has died. With *--yes* setup confirms automatically, once the address is back and the gateway or the inviting host answers.
 
 Setup prints what to do instead if NetworkManager, netplan or cloud-init manages the interface, if it has aliases, drop-in files or commands that name it, or if its files do not name the address and gateway in use.
 
-The move takes a member out of the ring for a moment. So to add a bridge later, say *domus disarm*, then *domus setup --bridge-on* _NIC_ on one host after the other, then *domus arm*. Beside Pacemaker or Proxmox, which would fence the host, setup leaves it to you.
+The move takes a member out of the ring for a moment. So to add a bridge later, run *domus disarm*, then *domus setup --bridge-on* _NIC_ on one host after the other, then *domus arm*. Beside Pacemaker or Proxmox, which would fence the host, setup does not create the bridge.
 
 # LEAVING
 
-*--leave* moves this host's guests away and takes it out of the cluster. It stops no guest: if one cannot move, the host stays a drained member. The last host leaves only when no guest runs.
-Then setup disables the services, and removes the ring and the NFS mount if it has made them. The ledger moves to /var/lib/domus/left-_DATE_. Volumes stay. So does the bridge, which carries the host's address.
+*--leave* migrates this host's guests away and removes it from the cluster. It stops no guest: if one cannot migrate, the host stays a drained member. The last host leaves only when no guest runs.
+Then setup disables the services, and removes the ring and the NFS mount if it created them. The ledger (the replicated cluster database) moves to /var/lib/domus/left-_DATE_. Volumes stay. So does the bridge, which carries the host's address.
 
-*--forget* _NODE_, on a member, removes a host that is gone for good from the cluster and from every corosync.conf. If it had guests, it has to be proven off first.
-A forgotten host still has the ring's key. If it ever runs again, say *--leave --force* there: that clears a host without a majority, provided that no guest runs on it.
+*--forget* _NODE_, on a member, removes a host that is permanently lost from the cluster and from every corosync.conf. If it had guests, it has to be proven off first.
+A forgotten host still has the ring's key. If it ever runs again, run *--leave --force* there. That cleans up a host without quorum, provided that no guest runs on it.
 
 # FILES
 
 /var/lib/domus/setup.json
-	The choices that this host hands to the next one.
+	The choices that this host passes to the next one.
 
 /var/backups/domus-setup/
 	Each file that setup has replaced.
 
 /run/domus-setup-bridge.log
-	What the network's tools said.
+	The output of the network tools.
 
 # SEE ALSO
 

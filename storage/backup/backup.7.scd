@@ -18,40 +18,40 @@ _/usr/share/doc/domus/docs/recovery.md_ shows the steps for a lost file, guest, 
 
 # REPOSITORIES
 
-A repository is a directory that the nodes mount under one path. *repository create* puts the mark _.domus-repository_ into it. A node that does not find the mark writes nothing there, and *domus status* has an alarm. So an unmounted share fills no system disk. Backups that lie in the directory already stay as they are.
+A repository is a directory that the nodes mount under one path. *repository create* writes the marker file _.domus-repository_ into it. A node that does not find the marker writes nothing there, and *domus status* shows an alarm. This keeps backups off the system disk when a share is not mounted. Backups that are already in the directory are unchanged.
 
-*--to* and *--in* take a repository's name. Without *--to* a backup goes where the guest's schedule, last backup or job points, or to the only repository. Without *--in* all repositories are read, and the directory of the guest's schedule. Any node can list, verify, delete and restore; the work is done by one that sees the repository, and leaves an event. Operators may do all this but restore.
+*--to* and *--in* take a repository's name. Without *--to* a backup goes where the guest's schedule, last backup or job points, or to the only repository. Without *--in* all repositories are read, and the directory of the guest's schedule. Any node can list, verify, delete and restore. A node that sees the repository does the work and records an event. Members of the group _domus_ may do all of this except restore.
 
-Root may also give a path. It need not be a repository. With *--in* _PATH_ the command reads the directory itself, and needs no majority. For *--to* _PATH_ name a directory below the mount point, so that a missing mount is a failure.
+Root may also give a path. It need not be a repository. With *--in* _PATH_ the command reads the directory itself, and needs no quorum. For *--to* _PATH_ name a directory below the mount point, so that a missing mount is a failure.
 
-*repository check* looks for missing mounts, and for backups that lack a file or that a verification has found damaged. With *--full* it reads all backups. *repository delete* only forgets the repository. If its storage is replaced, run *repository create* again with *--force*.
+*repository check* looks for missing mounts, and for backups that lack a file or that a verification has found damaged. With *--full* it reads all backups. *repository delete* only unregisters the repository. If its storage is replaced, run *repository create* again with *--force*.
 
-## Whose backups they are
+## Ownership of backups
 
-A backup belongs to a guest's uuid and to the cluster that made it. *backup list* notes those of a namesake, of a guest that is gone, and of another cluster. Retention leaves them alone.
+A backup belongs to a guest's uuid and to the cluster that made it. *backup list* marks backups of another guest with the same name, of a deleted guest, and of another cluster. Retention ignores them.
 
-A backup of an earlier release names no cluster. It counts as ours if this cluster had that guest's schedule before the update.
+A backup of an earlier release names no cluster. It counts as this cluster's if this cluster had that guest's schedule before the update.
 
-*repository adopt* makes all present backups count as this cluster's. It first shows what retention would delete then. Use it only when the other cluster is gone.
+*repository adopt* makes all existing backups count as this cluster's. It first shows what retention would delete then. Use it only when the other cluster is gone.
 
-# MAKING BACKUPS
+# CREATING BACKUPS
 
 A backup holds the guest's disks and UEFI variables as they were at one moment, its cloud-init seed, definition, facts and schedule, and the rules about it. The TPM's state is read just after that moment. ISOs, volumes that guests share, snapshots and saved memory are left out.
 
-If the guest has *guest_agent* and its agent answers, its file systems are frozen for that moment, and *backup list* says "frozen". They are thawed also if the node's agent dies. Otherwise the disks are as after a power cut.
+If the guest has *guest_agent* and its agent answers, its file systems are frozen for that moment, and *backup list* says "frozen". They are thawed even if the node's agent dies. Otherwise the backup is crash-consistent.
 
-A backup is incremental to the newest one in its directory, also after a migration. It copies a whole disk after a stop or a crash, when the disk is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). A guest can take turns among four directories. A stopped guest is always copied whole.
+A backup is incremental to the newest one in its directory, also after a migration. A disk is copied in full after a stop or a crash, when the disk is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). A guest's incremental backups can alternate among four directories. A stopped guest always gets a full backup.
 
-Old data goes to the repository before the guest overwrites it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest goes on. A backup also fails when the repository has taken nothing for 30 s.
+Old data goes to the repository before the guest overwrites it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s.
 
-A backup gives way to a migration, a start, a stop and any change of the guest's devices or volumes, and begins anew afterwards. It also begins anew after a restart of the agent or the loss of the node. Ctrl-C and *backup cancel* give it up.
+A migration, a start, a stop or any change of the guest's devices or volumes interrupts a backup, which restarts afterwards. It also restarts after a restart of the agent or the loss of the node. Ctrl-C and *backup cancel* cancel it.
 
 # JOBS AND SCHEDULES
 
-*backup job set* _JOB_ _KEY_=_VALUE_... [*--to* _REPOSITORY_] creates or changes a job. Keys that are not named stay as they are.
+*backup job set* _JOB_ _KEY_=_VALUE_... [*--to* _REPOSITORY_] creates or changes a job. Other keys are unchanged.
 
 *guests*=_TERMS_, *except*=_TERMS_
-	Terms between commas. Each is a pattern of names with \* and ?, or _FACT_=_VALUE_. Guests that match later are covered from the next run on.
+	A comma-separated list. Each term is a name pattern with \* and ?, or _FACT_=_VALUE_. Guests that match later are covered from the next run on.
 
 *at*=_TIMES_, *every*=_PERIOD_, *zone*=_ZONE_
 	_at=02:30,14:30_ runs twice a day. _at=00:15 every=4h_ runs six times; the period divides a day, and is at least 15 min. The default is 00:00, and the zone UTC. A zone's rules are read when the job is set.
@@ -60,45 +60,45 @@ A backup gives way to a migration, a start, a stop and any change of the guest's
 	What to keep; at least one is needed.
 
 *bandwidth*=_SIZE_
-	Per second, for each backup, such as 50M. A node makes one scheduled backup at a time.
+	The limit per second for each backup, such as 50M. A node runs one scheduled backup at a time.
 
 *verify*=_DAYS_d
-	So often all backups of the job are read. Damage raises the alert _backup-damaged_.
+	The interval at which all backups of the job are verified. Damage raises the alert _backup-damaged_.
 
 *enabled*=yes|no
 
-A new job makes its first backups at once; a later change makes none. *backup job run* makes them now and waits, and *backup job verify* begins a verification. Once a job exists, *domus status* names the guests that no job or schedule covers.
+A new job runs immediately; changing a job does not run it. *backup job run* runs it now and waits, and *backup job verify* starts a verification. Once a job exists, *domus status* names the guests that no job or schedule covers.
 
-*backup schedule* does the same for one guest, once a day. It takes the counts, and *at* in UTC.
+*backup schedule* does the same for one guest, once a day. It takes the retention counts, and *at* in UTC.
 
-A failed backup is tried again after an hour. *domus status* has an alarm from a failure until the next success, *backup cancel* or the end of the schedule. A backup that is 12 hours late has an alarm too, and raises the alert _backup-overdue_.
+A failed backup is retried after an hour. *domus status* shows an alarm from a failure until the next success, *backup cancel* or the end of the schedule. A backup that is 12 hours late has an alarm too, and raises the alert _backup-overdue_.
 
-*guest show --json* has the key *backups*: the schedule, *due_us*, the id *last* with its place *last_in*, and why it *failed*. *wanted* is the index of the order under way (*to*, *full* and *scheduled* describe it), and *fulfilled* that of the last one that succeeded.
+*guest show --json* has the key *backups*: the schedule, *due_us*, the id *last* with its location *last_in*, and why it *failed*. *wanted* is the index of the request in progress (*to*, *full* and *scheduled* describe it), and *fulfilled* that of the last one that succeeded.
 
 # RETENTION
 
-A job or schedule keeps its *last* backups of each guest, and the last one of each of the newest *hourly* hours, *daily* days, *weekly* weeks and *monthly* months that have any. It deletes the others after each of its backups. *backup prune* does so at once, and *--dry-run* shows what would go. A failed deletion is an event, and does not fail the backup.
+A job or schedule keeps its *last* backups of each guest, and the last one of each of the newest *hourly* hours, *daily* days, *weekly* weeks and *monthly* months that have any. It deletes the others after each of its backups. *backup prune* does so at once, and *--dry-run* shows what would be deleted. A failed deletion is an event, and does not fail the backup.
 
 Retention never deletes:
 
 - a backup that is younger than 24 hours, or that was made by hand;
 - one of another job, guest or cluster, or of a job or schedule that is gone or disabled;
-- a full backup or its incremental ones, while one of that chain is kept.
+- a full backup or its incrementals, while one of that chain is kept.
 
-A damaged backup does not count for its period, so a sound one stays beside it.
+A damaged backup does not count for its period, so an intact one is kept as well.
 
 # RESTORING
 
 ```
-restore web1                       web1, stopped or missing, is as it was
+restore web1                       restores web1 (stopped or missing)
 restore web1 --as web2             a new guest, with new uuid and MACs
-restore web1 --only disk1          the stopped web1 gets this disk back
-restore web1 --only disk1 --as v   the disk becomes the volume v
+restore web1 --only disk1          restores one disk of the stopped web1
+restore web1 --only disk1 --as v   restores the disk as the volume v
 ```
 
-Without _ID_, or with *latest*, the newest backup is meant. If that is damaged, missing or a namesake's, the restore stops and names an older one. A renamed guest is restored by its present name.
+Without _ID_, or with *latest*, the newest backup is used. If that is damaged, missing or belongs to another guest of the same name, the restore stops and names an older one. A renamed guest is restored by its current name.
 
-A restore prints its plan first: what becomes of each volume, and what changes in the definition. On a terminal it asks, and *--dry-run* stops there. It verifies the files, and copies them into new volumes, in their old pools or in *--pool*. One last step gives these the old names, and the guest its definition and facts. An interruption before that leaves the guest as it was.
+A restore prints its plan first: what becomes of each volume, and what changes in the definition. On a terminal it asks for confirmation, and *--dry-run* stops there. It verifies the files, and copies them into new volumes, in their old pools or in *--pool*. One last step gives these the old names, and the guest its definition and facts. An interruption before that leaves the guest unchanged.
 
 Nothing is overwritten. A replaced volume stays as _NAME_-replaced, with its snapshots, until you delete it. Disks that were added since the backup are detached. Saved memory is deleted, as the plan says. In a replicated pool, and while linked clones or a template need the old volume, the restored one gets a new name instead.
 
@@ -106,7 +106,7 @@ A missing guest also gets its schedule back; an existing one keeps its own. *--a
 
 The checksums cover the disks, not backup.json, and find damage, not forgery. Restore only from directories that you trust as you trust root: a definition can name files of the host. Where *verify* finds damage it leaves a file _DISK_.damaged, and the next backup copies that disk whole.
 
-Until all nodes are updated from an earlier release, restored volumes get new names, and an incremental disk is first joined in $TMPDIR or /var/tmp.
+Until all nodes are updated from an earlier release, restored volumes get new names, and an incremental disk is first merged in $TMPDIR or /var/tmp.
 
 ## Single files
 
@@ -123,52 +123,52 @@ Run them as root on a node that sees the repository and has the package guestfis
 
 Each repository gets the cluster's configuration a few seconds after each change: pools, volumes, guests, templates with their disks, facts, rules, jobs, alerts and fence devices. It keeps the ten newest, and the last of each of 30 earlier days.
 
-The repository's passphrase encrypts the parameters of fence devices and alerts, and authenticates the configuration. Without one these parameters are not stored. It does not encrypt or authenticate the backups of guests. Set it with *repository create* or *repository passphrase*, and keep it outside the cluster. Blanks at its ends do not count.
+The repository's passphrase encrypts the parameters of fence devices and alerts, and authenticates the configuration. Without a passphrase these parameters are not stored. It does not encrypt or authenticate the backups of guests. Set it with *repository create* or *repository passphrase*, and keep it outside the cluster. Leading and trailing blanks are ignored.
 
-*cluster restore* _DIRECTORY_ runs as root on a new cluster whose hosts mount the repository and the pools. It shows a plan with the marks of *domus-site*(5), which names every program in the configuration, and asks on a terminal.
+*cluster restore* _DIRECTORY_ runs as root on a new cluster whose hosts mount the repository and the pools. It shows a plan with the marks of *domus-site*(5), and asks for confirmation on a terminal. The plan names every program in the configuration.
 
-- A volume that still lies in its pool is adopted as it is. The others come from their guests' newest backups, or are left out. No volume is created empty.
+- A volume that is still in its pool is adopted as it is. The others come from their guests' newest backups, or are left out. No volume is created empty.
 - A guest that lacks a volume is defined without it, and is not started. The exit status is 1 then.
-- Guests, volumes, alerts and fence devices that this cluster has already stay as they are, also a guest that was renamed. Rules and facts are set.
+- Guests, volumes, alerts and fence devices that already exist in this cluster are unchanged, including a guest that was renamed. Rules and facts are set.
 - A guest is not started if this cluster has given it an empty disk, a clone, an image, or an older backup than the newest. The plan names the restore that corrects it.
 - Such guests are held back: they get no backup that could hide the right one, *status* names them, and a start is refused. One that runs already keeps running. A restore of any backup ends the hold. *guest start --force* accepts the present disks instead.
-- Once a run with *--old-cluster-is-off* has ended, further runs leave the guests that it has brought back alone, and the rules.
+- Once a run with *--old-cluster-is-off* has ended, further runs change neither the guests that it restored nor the rules.
 - Facts and fence devices go to the nodes of the same names.
-- A failure does not stop the other steps. Run the command again to go on.
+- A failure does not stop the other steps. Run the command again to continue.
 
 *--old-cluster-is-off*
-	Your word that no old host runs. Only then guests start, fence devices and schedules are set, jobs are enabled, and the repository is writable. You can run the command without it first, unless a pool's directory still belongs to the old cluster.
+	Confirms that no old host is running. Without it no guest starts, no fence device or schedule is set, jobs stay disabled, and the repository is read-only. You can run the command without it first, unless a pool's directory still belongs to the old cluster.
 
 *--passphrase-file* _FILE_, *--force*
-	The passphrase; a terminal asks for it. If it is lost, *--force* restores without secrets and without authentication. *--force* also takes the backup of a replicated volume that another node may still have.
+	On a terminal the command prompts for the passphrase. If it is lost, *--force* restores without secrets and without authentication. *--force* also takes the backup of a replicated volume that another node may still have.
 
 *--configuration* _FILE_
 	Takes an earlier configuration, or chooses among several clusters. A cluster whose backups another one has adopted no longer counts.
 
-Volumes on a node's own disk come back when the command runs on the node of that name. For replicated pools see *domus-copies*(7). Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
+Volumes on local storage are restored when the command runs on the node of that name. For replicated pools see *domus-copies*(7). Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
 
 # SAVED MEMORY
 
-*guest save* pauses a guest, writes its memory, and ends its process. *guest start* goes on from there, on any node with a compatible CPU and QEMU (*domus-guest*(5)), with the definition, processor model and layout that the guest ran with. The guest has to set its clock then. If saving fails, the guest goes on. The rule *shutdown ... saved* of *domus-rules*(5) saves the guests of a node that is shut down.
+*guest save* pauses a guest, writes its memory, and ends its process. *guest start* resumes it, on any node with a compatible CPU and QEMU (*domus-guest*(5)), with the definition, CPU model and layout that the guest ran with. The guest has to set its clock then. If saving fails, the guest keeps running. The rule *shutdown ... saved* of *domus-rules*(5) saves the guests of a node that is shut down.
 
-The memory lies unencrypted in a volume _GUEST_-memory-_N_, in the first folder or volume group that has a disk of the guest, or else in the pool default. Domus makes and deletes that volume. No backup holds it.
+The memory is stored unencrypted in a volume _GUEST_-memory-_N_, in the first directory or volume group that has a disk of the guest, or else in the pool default. Domus creates and deletes that volume. No backup holds it.
 
-Saved memory belongs to the disks as they were. These delete it and say so, and the guest then boots as after a power cut:
+Saved memory is valid only with unchanged disks. The following delete it and report that, and the guest then boots as after a power failure:
 
 - a start, unless that fails before the memory is read;
 - a revert, a restore, *guest undefine* and *guest delete*;
 - *ledger import*, since the guest may have run after the export;
-- *guest save --forget*. Run it before you change a disk past Domus.
+- *guest save --forget*. Run it before you change a disk outside Domus.
 
 A rename, a resize of a volume, and a definition that lacks a volume, has less memory or fewer CPUs, or another *cpu=best* are refused while the guest has saved memory.
 
 Other changes wait for the next boot. A guest cannot be saved if it writes a shared volume, or has *cpu* host or max.
 
-*snapshot create --with-memory* pauses the guest while its disks are kept and its memory is written. Raw volumes are copied in that time, so prefer qcow2. After *snapshot revert* of the whole guest, its next start goes on from that moment. This memory is deleted with the snapshot.
+*snapshot create --with-memory* pauses the guest while its disks are snapshotted and its memory is written. Raw volumes are copied in that time, so prefer qcow2. After *snapshot revert* of the whole guest, its next start resumes from that moment. This memory is deleted with the snapshot.
 
-# CLONES THAT NEED NO BOOT
+# CLONING A SAVED GUEST
 
-A clone of a saved guest starts from that memory, if the original ran without a network card. The clone's cards are plugged in once it runs, so no two guests ever use one MAC address:
+A clone of a saved guest starts from that memory, if the original ran without a NIC. The clone's NICs are hot-plugged once it runs, so no two guests ever use one MAC address:
 
 ```
 domus guest nic remove base net0
@@ -178,19 +178,19 @@ domus guest clone base web2 --thin
 domus guest start web2
 ```
 
-All clones begin with the same host name, keys and state of random numbers. Let the original renew them when a card appears. The instances of *domus-template*(7) boot, and renew them by themselves.
+All clones begin with the same host name, keys and random number state. Configure the original to regenerate them when a NIC appears. The instances of *domus-template*(7) boot, and regenerate them automatically.
 
 # FILES
 
-_PLACE_/_GUEST_/_ID_/ holds backup.json and one qcow2 file for each disk. _ID_ is the time in UTC. A file with changes names its parent by a relative path, so this restores a disk without Domus:
+_REPOSITORY_/_GUEST_/_ID_/ holds backup.json and one qcow2 file for each disk. _ID_ is the time in UTC. An incremental file names its backing file by a relative path, so this restores a disk without Domus:
 
 ```
-qemu-img convert -O raw PLACE/web1/ID/disk0.qcow2 disk0.raw
+qemu-img convert -O raw REPOSITORY/web1/ID/disk0.qcow2 disk0.raw
 ```
 
 A directory _ID_.partial is unfinished, and the next backup of that name removes it. So give each running cluster a repository of its own.
 
-_PLACE_/.domus/_CLUSTER-ID_/ holds the configurations as _TIME_.json, and the templates' disks. Such a file has *version* 1 and its *content* in the clear. *sealed* is hex: a nonce of 12 bytes, a tag of 16, and the secrets in AES-256-GCM. The additional data is *content* as compact ASCII JSON with sorted keys. The key is scrypt (N=131072, r=8, p=1) of the passphrase and *salt*.
+_REPOSITORY_/.domus/_CLUSTER-ID_/ holds the configurations as _TIME_.json, and the templates' disks. Such a file has *version* 1 and its *content* in the clear. *sealed* is hex: a nonce of 12 bytes, a tag of 16, and the secrets in AES-256-GCM. The additional data is *content* as compact ASCII JSON with sorted keys. The key is scrypt (N=131072, r=8, p=1) of the passphrase and *salt*.
 
 # SEE ALSO
 

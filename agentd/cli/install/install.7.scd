@@ -2,7 +2,7 @@ domus-install(7)
 
 # NAME
 
-domus-install - a new guest from an ISO, a cloud image or the network
+domus-install - install a guest from an ISO, a cloud image or the network
 
 # SYNOPSIS
 
@@ -10,7 +10,7 @@ domus-install - a new guest from an ISO, a cloud image or the network
 
 # DESCRIPTION
 
-The command makes a disk and a definition that suit the system, starts the guest, and waits until the guest boots from its disk. Run it as root, on any node.
+The command creates a disk and a definition that suit the operating system, starts the guest, and waits until the guest boots from its disk. Run it as root, on any node.
 
 ```
 domus guest install web1 --image debian-13-genericcloud-amd64.qcow2 --ssh-key key.pub
@@ -22,52 +22,52 @@ domus guest install try --netboot https://deb.debian.org/debian/dists/stable
 # SOURCES
 
 *--media* _ISO_
-	A file of this node, or a volume. A file becomes a volume that is named after the file and a sum of its first MiB; the next installation from that ISO finds it there. *domus image import* makes such a volume of a file or URL that ends in .iso, or with *--format iso*. Any number of guests can have it in their drives, and no guest can write it.
+	A file of this node, or a volume. A file becomes a volume that is named after the file and a checksum of its first MiB. The next installation from that ISO reuses it. *domus image import* creates such a volume from a file or URL that ends in .iso, or with *--format iso*. Any number of guests can have it in their drives, and no guest can write it.
 
-	A volume of a volume group is copied to _$TMPDIR_ (default _/var/tmp_) to be looked at. While a guest runs with it, only its name tells its system, and its kernel cannot be read: then give the file.
+	A volume of a volume group is copied to _$TMPDIR_ (default _/var/tmp_) for inspection. While a guest runs with it, Domus can detect its operating system only from its name, and cannot read its kernel. Give the file in that case.
 
 *--image* _IMAGE_
-	A cloud image: a file, a URL or a volume. The guest gets a copy, grown to the disk's size, and the NoCloud seed _NAME_-seed as a read-only disk. The command ends when the guest runs; cloud-init needs some seconds more. The seed stays, with the password's hash if you gave one, since cloud-init reads it at each boot.
+	A cloud image: a file, a URL or a volume. The guest gets a copy, grown to the disk's size, and the NoCloud seed _NAME_-seed as a read-only disk. The command returns when the guest runs; cloud-init needs some seconds more. The seed stays, with the password's hash if you gave one, since cloud-init reads it at each boot.
 
 *--netboot* _URL_
-	An installer's tree on a web server, or a folder. Domus fetches kernel and initrd, and checks no signature: prefer https. For Debian give _MIRROR_/dists/_SUITE_. For Fedora, its relatives and SUSE give the folder that holds _images/pxeboot_ or _boot/x86\_64/loader_. Any folder with _linux_ and _initrd.gz_, or with _vmlinuz_ and _initrd.img_, will do too.
+	An installer's tree on a web server, or a directory. Domus fetches kernel and initrd, and checks no signature: prefer https. For Debian give _MIRROR_/dists/_SUITE_. For Fedora, its relatives and SUSE give the directory that holds _images/pxeboot_ or _boot/x86\_64/loader_. Any directory with _linux_ and _initrd.gz_, or with _vmlinuz_ and _initrd.img_, also works.
 
 *--sha256* _SUM_
 	Refuses an ISO or an image with another checksum.
 
 # THE GUEST
 
-Domus asks libosinfo which system the source holds, and what that system needs. If the host's database is too old, Domus takes the newest known system of the family that the ISO's label or the file's name shows, and says so. Windows and unknown ISOs get SATA and an Intel card, which need no extra drivers. Windows 11 gets UEFI, Secure Boot and a TPM.
+Domus asks libosinfo which operating system the source holds, and what that system needs. If the host's database is too old, Domus takes the newest known system of the family that the ISO's label or the file's name shows, and reports that. Windows and unknown ISOs get SATA and an Intel NIC, which need no extra drivers. Windows 11 gets UEFI, Secure Boot and a TPM.
 
 *--os* _NAME_
-	The system: debian12, ubuntu24.04, rocky9, win11, or generic. The ISOs of Windows 10 and 11 have the same label, so name these.
+	The operating system: debian12, ubuntu24.04, rocky9, win11, or generic. The ISOs of Windows 10 and 11 have the same label, so name these.
 
 *--memory* _SIZE_, *--vcpus* _N_, *--disk-size* _SIZE_
 	Default: what libosinfo recommends, and at least 1G, 1 and 20G.
 
 *--pool* _POOL_, *--format* raw|qcow2
-	Default: the only pool, or else "default". The disk is a sparse qcow2 file in a folder, and raw in a volume group.
+	Default: the only pool, or else "default". The disk is a sparse qcow2 file in a directory, and raw in a volume group.
 
 *--bridge* _BRIDGE_|none
 	Default: this host's only bridge. On a host with several bridges you have to choose.
 
 *--uefi*
-	UEFI instead of a BIOS. An ISO that boots in no other way gets it by itself.
+	UEFI instead of a BIOS. An ISO that boots in no other way gets UEFI automatically.
 
 _KEY_=_VALUE_
-	As for *domus guest set*. Keys of the disk and the card have a prefix: *tpm=on disk.bus=scsi nic.vlan=7*.
+	As for *domus guest set*. Keys of the disk and the NIC have a prefix: *tpm=on disk.bus=scsi nic.vlan=7*.
 
 *--on* _NODE_
 	The node of the first start.
 
 *--dry-run*
-	Prints the definition and Domus's answers, and makes nothing. It does not read an image, and compares no checksum.
+	Prints the definition and Domus's answers, and creates nothing. It does not read an image, and compares no checksum.
 
-# ANSWERS
+# UNATTENDED INSTALLATION
 
-Without answers you answer the installer yourself: by *domus guest vnc* for an ISO, by *domus guest console* for *--netboot*.
+Without an answer file the installer is interactive. Use *domus guest vnc* for an ISO, and *domus guest console* for *--netboot*.
 
-With a key or a password Domus writes the answers: the whole disk, English, UTC, DHCP, an ssh server, root locked, and one user with sudo. Debian takes its packages from the mirror of *--netboot*, or else from deb.debian.org. For a cloud image the answers also install *domus-identity*, by which copies of the guest get a machine-id of their own: see *domus-template*(7). For anything else, edit what *--dry-run* prints and give it with *--answers*. All files may be saved on Windows.
+With a key or a password Domus writes the answer file: the whole disk, English, UTC, DHCP, an ssh server, root locked, and one user with sudo. Debian takes its packages from the mirror of *--netboot*, or else from deb.debian.org. For a cloud image the answers also install *domus-identity*, by which copies of the guest get a machine-id of their own: see *domus-template*(7). For anything else, edit what *--dry-run* prints and give it with *--answers*. Files that were saved on Windows are accepted.
 
 *--ssh-key* _FILE_
 	One or more public keys, as OpenSSH or PuTTY saves them.
@@ -79,15 +79,15 @@ With a key or a password Domus writes the answers: the whole disk, English, UTC,
 	Default: domus, and the guest's name.
 
 *--answers* _FILE_
-	Your own file. Its content shows its kind; if it does not, the system does.
+	Your own answer file. Domus detects its kind from the content, or else from the operating system.
 
 *--network-config* _FILE_
 	For *--image*: cloud-init's network settings, for a network without DHCP.
 
 *--kernel-args* _TEXT_
-	More words for the installer's kernel.
+	Additional arguments for the installer's kernel.
 
-The answers lie on a small ISO, the volume _NAME_-answers:
+The answer file is on a small ISO, the volume _NAME_-answers:
 
 ```
 KIND          DOMUS WRITES IT  LABEL   FILE              DOMUS BOOTS THE KERNEL
@@ -100,26 +100,26 @@ autounattend  no               DOMUS   autounattend.xml  no
 any other     no               OEMDRV  its own name      no
 ```
 
-Domus also boots the kernel for *--netboot* and *--kernel-args*. The installer then talks on the serial console, and Secure Boot has to stay off until the end. Under UEFI a Windows ISO waits for a key: see *domus guest send-key*.
+Domus also boots the kernel for *--netboot* and *--kernel-args*. The installer then uses the serial console, and Secure Boot has to stay off until the end. Under UEFI a Windows ISO waits for a key: see *domus guest send-key*.
 
 The tests run cloud-init up to a login, and Debian's installer up to its choice of a mirror. No real installer has been run with the other kinds.
 
 # HOW AN INSTALLATION ENDS
 
-The guest boots from its disk first and from the CD second. The ledger marks it as being installed, and *domus guest show* tells the phase. The cluster does the following by itself, also after *--no-wait* or when the terminal has gone.
+The guest boots from its disk first and from the CD second. The ledger (the replicated cluster database) marks it as being installed, and *domus guest show* shows the phase. The cluster handles the following cases automatically, also after *--no-wait* or when the terminal is closed.
 
 The installer reboots or powers off, or you reboot or reset the guest
-	The installation is *done*. The guest stands still until the ledger knows that, and then starts from its disk. The ISO stays in its drive.
+	The installation is *done*. The guest is paused until the ledger has recorded that, and then starts from its disk. The ISO stays in its drive.
 
 The node is lost, or is shut down without a migration
-	The installation begins anew on an empty disk, at most twice. The installer may have ended unseen, so Domus wipes nothing: the old disk is kept as the volume _NAME_-unfinished-_NUMBER_. The pool needs room for both until you delete that volume.
+	The installation restarts on an empty disk, at most twice. The installer may have finished unnoticed, so Domus wipes nothing: the old disk is kept as the volume _NAME_-unfinished-_NUMBER_. The pool needs room for both until you delete that volume.
 
 You stop the guest, or it crashes
-	The installation is *stopped*, or has *failed*. The guest stays stopped, with its disk as it is.
+	The installation is *stopped*, or has *failed*. The guest stays stopped, and its disk is unchanged.
 
-At each end the answers leave their drive, and their volume is overwritten and deleted.
+In each case the answer ISO is ejected, and its volume is overwritten and deleted.
 
-The waiting command gives up at Ctrl-C, at SIGTERM, when the guest cannot start, and after *--timeout* _TIME_ (90s, 30min, 2h; default: 4h with answers, none without). It then removes the guest and the volumes that it has made, unless the installation is done by then.
+The waiting command cancels the installation on Ctrl-C, on SIGTERM, when the guest cannot start, and after *--timeout* _TIME_ (90s, 30min, 2h; default: 4h with answers, none without). It then removes the guest and the volumes that it created, unless the installation is done by then.
 
 # PACKAGES
 

@@ -12,21 +12,21 @@ domus-update - update the hosts of a cluster, one at a time, while guests run
 
 # DESCRIPTION
 
-All hosts, or the named ones, look for new packages. Then each host takes its turn, in the order of the node ids:
+All hosts, or the named ones, check for new packages. Then they are updated one at a time, in the order of the node ids:
 
 ```
 new on the host                      its guests
 Domus, most other packages           stay
 QEMU, corosync, storage daemons      migrate away, and come back
 kernel, microcode, firmware,         migrate away, and come back
-  or /run/reboot-required is there     after the host's reboot
+  or /run/reboot-required exists       after the host's reboot
 ```
 
-The update never stops a guest. A node that a person has drained stays drained. A guest stays away if rules or room forbid its way back, or if it is paused or busy then.
+The update never stops a guest. A node that an operator has drained stays drained. A guest does not migrate back if rules or capacity prevent it, or if it is paused or busy then.
 
-The cluster carries the update out, and the command only watches. So the terminal may close, and its host may reboot. *domus status* shows the present step, and *domus events* all steps.
+The cluster runs the update, and the command only follows it. So you can close the terminal, and its host can reboot. *domus status* shows the current step, and *domus events* all steps.
 
-Agents of one version and of the next work together. The cluster uses what is new when its last host is updated. All agents must know this command: update older ones by hand once.
+Agents of one version and of the next work together. The cluster enables new features when its last host is updated. All agents must support this command: update older ones manually once.
 
 # OPTIONS
 
@@ -40,46 +40,52 @@ Agents of one version and of the next work together. The cluster uses what is ne
 	With _never_, the result names the hosts that still need a reboot.
 
 *--follow*
-	Orders nothing: watches the present update, or shows the last one.
+	Starts nothing. Follows the current update, or shows the last one.
 
 *--cancel*
-	Ends the update. A host that has begun to install or reboot is finished first, unless the update has stopped or you cancel twice. Then that host stays drained, and its program runs to its end.
+	Cancels the update. A host that has begun to install or reboot is finished first, unless the update has stopped or you cancel twice. Then that host stays drained, and its program runs to completion.
 
-# TROUBLE
+# FAILURES
 
-The update does not begin (exit code 4) when
+The update does not start (exit code 4) when
 
 - one of its hosts is absent, or cannot fetch its package lists;
-- the cluster would have no majority without a host;
-- a host has to be emptied, and a guest cannot leave it;
+- the cluster would lose quorum without a host;
+- a host has to be drained, and a guest cannot leave it;
 - such a host holds a replicated volume with a stale copy.
 
-The cluster checks this again before each step, and also that a guarded host is guarded again, and sees the pools of its guests. It then waits 2 minutes, but 6 hours for copies and busy guests. A host has 15 minutes to look, 2 hours to install, and 30 minutes to reboot.
+The cluster checks this again before each step, and also that a host with the guard (watchdog self-fencing) is armed again and sees the pools of its guests. It waits 2 minutes for these conditions, but 6 hours for replica copies and busy guests. A host has 15 minutes to check for packages, 2 hours to install, and 30 minutes to reboot.
 
-When a time is over, a program fails, or a guest's migration back fails, the update stops (exit code 1). It raises an alarm and the alert _update-stopped_, and takes no package back. Mend the cause, then say *domus cluster update* again: it goes on with its nodes and options. If a host is gone for good, *domus node remove* it first.
+When a timeout expires, a program fails, or a guest's migration back fails, the update stops (exit code 1). It raises an alarm and the alert _update-stopped_, and rolls no package back. Fix the cause and run *domus cluster update* again: it resumes with the same nodes and options. If a host is permanently lost, run *domus node remove* first.
 
-A new agent that does not start is a lost agent: a host that has kept its guests is then fenced, and they start elsewhere. To rule that out, drain one node and update it alone first.
+A new agent that does not start counts as lost. A host that has kept its guests is then fenced, and they start elsewhere. To rule that out, drain one node and update it alone first.
 
-One or two nodes take no orders while an agent restarts. A single node needs its guests stopped for a new QEMU or a reboot. Two nodes refuse reboots: add an arbiter, or say *--reboot never* and reboot by hand.
+A cluster of one or two nodes accepts no changes while an agent restarts. A single node needs its guests stopped for a new QEMU or a reboot. Two nodes refuse reboots: add an arbiter, or use *--reboot never* and reboot manually.
 
 # UPGRADE STEPS
 
 What a script or an operator may notice after an update from an earlier release:
 
 *The ledger's level rises*
-	It does so once all agents are updated, and *domus status --json* shows it as _level_. Older agents cannot take part from then on. Compare the level with "at least", not with "equal".
+	The level (the format version of the cluster database) rises once all agents are updated, and *domus status --json* shows it as _level_. Older agents cannot take part from then on. Compare the level with "at least", not with "equal".
+
+*Help and messages are reworded*
+	*domus help* shows one screen, and *domus help all* the full list. Human-readable texts have changed. Commands, options, exit codes and JSON keys have not, so scripts should use *--json*.
+
+*Foreign files are read as their programs read them*
+	For the same file, *guest define*, *image describe* and *import pacemaker* can give another disk order, bus, machine type, boot order or Secure Boot setting than before. Check with *--dry-run* before you define an existing guest again from its old file.
 
 *There are more commands*
-	*domus --help* and the completions list *cluster timing*, *cluster restore*, *guard test*, *pool accept*, *template define*, *repository*, and more subcommands of *backup*.
+	*domus help all* and the completions list *cluster timing*, *cluster restore*, *guard test*, *pool accept*, *template define*, *repository*, and more subcommands of *backup*.
 
 *A restore keeps the volume names*
-	The restored data has the old name, and the replaced volume is _NAME_-replaced. The guest gets its facts back too. If the newest backup is damaged, missing or a namesake's, a restore without _ID_ stops. A guest that an earlier release restored has other names than its site file, and *apply* marks that with !.
+	The restored data has the old name, and the replaced volume is _NAME_-replaced. The guest gets its facts back too. If the newest backup is damaged, missing or belongs to another guest of the same name, a restore without _ID_ stops. A guest that an earlier release restored has other names than its site file, and *apply* marks that with !.
 
 *apply swaps no disk for an older or empty one*
-	It marks that with !, and changes nothing. Detach the old disk first with *domus guest disk remove*. It also refuses an empty disk for a missing guest that has a backup, and any new disk if the guest's file has that backup's uuid. For a new guest, take the uuid out.
+	It marks that with !, and changes nothing. Detach the old disk first with *domus guest disk remove*. It also refuses an empty disk for a missing guest that has a backup, and any new disk if the guest's file has that backup's uuid. For a new guest, remove the uuid.
 
 *Retention keeps more*
-	It deletes nothing younger than 24 hours, and nothing of another cluster. A change of a schedule makes no backup any more. Make each backup directory a repository with *domus repository create*; its backups stay as they are.
+	It deletes nothing younger than 24 hours, and nothing of another cluster. Changing a schedule no longer starts a backup. Make each backup directory a repository with *domus repository create*; its backups are unchanged.
 
 *Saved memory is not deleted in passing*
 	A resize, a rename or a definition that would delete it is refused. Run *domus guest save --forget* first.
@@ -88,7 +94,7 @@ What a script or an operator may notice after an update from an earlier release:
 	Take a snapshot of such a volume by its own name. A revert also brings back the definition, and detaches disks that were added since.
 
 *A node with the only copy of a volume stays*
-	*cluster leave*, *node remove*, *node replace* and *domus setup --leave* need *--force* for it. No disk is carried from shared storage to a node's own directory.
+	*cluster leave*, *node remove*, *node replace* and *domus setup --leave* need *--force* for it. No disk is migrated from shared storage to local storage.
 
 *guest set refuses a mistyped key*
 	A name that resembles a key, and that no fact or rule uses, exits with 2. Use *domus guest fact* for a new fact of such a name.
@@ -97,13 +103,13 @@ What a script or an operator may notice after an update from an earlier release:
 	They are now called the profile _fast_, in which a network outage of a second or two can power off or reset a healthy host. When all hosts are updated, run *domus cluster timing steady*; see *domus-timing*(7). *domus setup* chooses steady for new clusters, and *--timing fast* gives the old result.
 
 *An untested watchdog counts twice*
-	Recovery by the guard takes one watchdog timeout longer until you have run *domus guard test* _NODE_, which *domus setup* now lists as left to do.
+	Recovery by the guard takes one watchdog timeout longer until you have run *domus guard test* _NODE_, which *domus setup* now lists as a remaining step.
 
 *domus-guardd arms fewer hosts*
 	It refuses a host on which a freeze could only end in a reset, such as one with kernel.yama.ptrace\_scope=3. An armed host cannot be suspended. Check *domus guard status* after the first host's update.
 
 *Advice is a note*
-	*domus check* no longer warns of a ring with one link or a passive link mode, a long token timeout, a missing *cancel\_token\_hold\_on\_retransmit*, a long wait of the guard, a pair with fence devices, or a pool on each node's own disk. These are notes or gone, and leave the exit status 0. It warns of a guest that runs without image locks, and of hosts with different tokens.
+	*domus check* no longer warns of a ring with one link or a passive link mode, a long token timeout, a missing *cancel\_token\_hold\_on\_retransmit*, a long wait of the guard, a pair with fence devices, or a pool on local storage. These are notes or gone, and leave the exit status 0. It warns of a guest that runs without image locks, and of hosts with different tokens.
 
 *A pool's directory holds a mark*
 	The first release had no file _.domus-pool_. Let scripts that list or clean the directory skip it, and do not copy it into another pool.
@@ -118,29 +124,35 @@ What a script or an operator may notice after an update from an earlier release:
 	No guest is migrated to a node with another accelerator, another CPU vendor or an older QEMU, or without the features of its own *cpu*. Such a guest used to move, and now stays on a drained node. Run *domus plan drain* _NODE_ before maintenance; stop and start the guest, or use *domus guest migrate --force*. Memory that is saved from now on resumes by the same rule.
 
 *An empty directory is not taken for a pool*
-	A node that had the pool before, or whose peers share it, no longer marks an empty directory. Run *domus pool accept* _POOL_ on it after you have replaced its disk. *domus status* has an alarm while a node lacks a pool that it had. For an NFS pool, add *bg,x-systemd.before=domus-shares.service* to its line in _/etc/fstab_; see *domus-storage*(7).
+	A node that had the pool before, or whose peers share it, no longer writes its marker file into an empty directory. Run *domus pool accept* _POOL_ on it after you have replaced its disk. *domus status* has an alarm while a node lacks a pool that it had. For an NFS pool, add *bg,x-systemd.before=domus-shares.service* to its line in _/etc/fstab_; see *domus-storage*(7).
 
 *A DRBD copy waits for an online peer*
-	After a reboot, a copy starts no guest while the other holder is online and DRBD cannot connect. Each holder notes failed disks only after its next reboot.
+	After a reboot, a copy starts no guest while the other holder is online and DRBD cannot connect. Each holder records failed disks only after its next reboot.
 
 *ocf:domus:guest fails when it cannot know*
 	Without its *config* file and the agent, *monitor* and *stop* may fail with 1 where they used to report a stopped guest. Set *name* to avoid that.
+
+*Running guests keep their old settings*
+	A QEMU that an earlier version started stays root until the guest migrates or restarts. Such a guest can suspend to RAM (ACPI S3); Domus wakes it before a pause or a shutdown.
+
+*Early agents use any port for migrations*
+	Early agents of version 0.1.0 listen on any free TCP port, and on the first link only. While such an agent runs, leave all TCP ports between the nodes open.
 
 *corosync is restarted after a crash*
 	The package installs a drop-in with *Restart=on-failure* for _corosync.service_.
 
 # THE HOST'S PROGRAM
 
-No command travels between hosts. Each host runs _/etc/domus/update_ if that is there, else *domus-update-apt*. The agent's *--secrets-dir* moves that folder. domus-update-apt asks nothing, keeps changed configuration files, and removes no package. It restarts corosync for a new libknet. Other libraries take effect when a guest or a daemon is next started; *needrestart -r l* lists those that still use old ones. The arguments are:
+Hosts send no commands to each other. Each host runs _/etc/domus/update_ if it exists, else *domus-update-apt*. The agent's *--secrets-dir* changes that directory. domus-update-apt is non-interactive, keeps changed configuration files, and removes no package. It restarts corosync for a new libknet. Other libraries take effect when a guest or a daemon is next started; *needrestart -r l* lists those that still use old ones. The arguments are:
 
 *look* all|domus
-	Prints a line for each new package: *keep* _NAME_, *empty* _NAME_ or *reboot* _NAME_. The word *reboot* alone says that a reboot is due anyway.
+	Prints a line for each new package: *keep* _NAME_, *empty* _NAME_ or *reboot* _NAME_. The word *reboot* alone means that a reboot is due anyway.
 
 *install* all|domus keep|empty
 	Installs the packages, and restarts the agent if that is new. With _keep_, guests may run on the host. The program may print the line *reboot*.
 
 *reboot*
-	Begins the reboot.
+	Starts the reboot.
 
 An exit status other than 0 is a failure. *domus-update-job* runs the program as root in a systemd scope of its own, so that it outlives the agent. The standard error of the last call is in _/run/domus/update/log_.
 
