@@ -16,7 +16,7 @@ static void need_directory(struct site_plan *p, const struct statement *s, const
 {
 	if (access(path, F_OK) < 0 && errno == ENOENT)
 		site_add(p, SITE_OBSTACLE, s->kind, s->cli.args[0],
-			 "this node has no folder %s: make or mount it on each node", path);
+			 "this node has no directory %s; create or mount it on each node", path);
 }
 
 /* Reads the statement's passphrase, if it has one, and compares it with the repository's key. */
@@ -238,9 +238,10 @@ int site_plan_backup(struct site_plan *p, struct statement *s)
 
 	if (!model_guest(p->model, name))
 		return site_lacks(p, s, "guest");
-	if (client_call(&p->cli->client, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name), &r) ==
-	    REPLY_OK)
-		json_object_update(b, json_object_get(r.result, "backups"));
+	if (!json_object_get(p->guests, name))
+		cli_try(p->cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name), &r);
+	json_object_update(
+		b, json_object_get(json_object_get(p->guests, name) ?: r.result, "backups"));
 	say_schedule(b, &has);
 	ret = read_schedule(p, s, b);
 	say_schedule(b, &wanted);

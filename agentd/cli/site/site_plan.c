@@ -8,6 +8,8 @@
 
 #include <stdarg.h>
 #include <stdlib.h>
+#include <time.h>
+#include <unistd.h>
 
 struct site_change *site_changes_add(site_changes *changes, enum site_action action,
 				     const char *kind, const char *name, const char *fmt, ...)
@@ -74,6 +76,24 @@ json_t *site_volume(const struct site_plan *p, const struct spec_disk *drive)
 	return (json_t *)volume_find(p->volumes, &v);
 }
 
+/* Stays just below the agent's rate, which allows a second's requests at once. */
+static void pace(struct site_plan *p)
+{
+	const int64_t each_us = US_PER_S / PROTO_RATE_PER_S * 102 / 100,
+		      burst_us = US_PER_S * 9 / 10;
+	struct timespec t;
+	int64_t now_us;
+
+	clock_gettime(CLOCK_MONOTONIC, &t);
+	now_us = t.tv_sec * US_PER_S + t.tv_nsec / 1000;
+	if (p->next_us < now_us - burst_us)
+		p->next_us = now_us - burst_us;
+	p->next_us += (p->cli->client.last_id - p->paced_id) * each_us;
+	p->paced_id = p->cli->client.last_id;
+	if (p->next_us > now_us)
+		usleep((useconds_t)(p->next_us - now_us));
+}
+
 static int each(struct site_plan *p, const char *kind, site_plan_fn *plan)
 {
 	int ret = 0;
@@ -81,7 +101,7 @@ static int each(struct site_plan *p, const char *kind, site_plan_fn *plan)
 	for (size_t i = 0; ret == 0 && i < p->site->statements.n; i++)
 		if (!strcmp(p->site->statements.v[i]->kind, kind)) {
 			ret = plan(p, p->site->statements.v[i]);
-			cli_breathe();
+			pace(p);
 		}
 	return ret;
 }
@@ -158,7 +178,7 @@ static void name_others(struct site_plan *p)
 	while ((g = map_next(p->model->guests, &it)))
 		if (!site_find(p->site, "guest", g->name))
 			site_add(p, SITE_OTHER, "guest", g->name,
-				 "the folder does not name it; it stays as it is");
+				 "the directory does not name it; it stays as it is");
 }
 
 static int fetch_list(struct cli *cli, enum method method, json_t **ret)
@@ -241,6 +261,7 @@ int site_plan(struct cli *cli, const struct site *site, site_changes *ret, struc
 	struct site_plan p = { .cli = cli,
 			       .site = site,
 			       .changes = ret,
+			       .paced_id = cli->client.last_id,
 			       .templates = json_object(),
 			       .guests = json_object() };
 	int rc = fetch(&p, ret_stamp) ?: plan_hosts(&p) ?: plan_guests(&p);

@@ -20,6 +20,8 @@ struct site_plan {
 	json_t *guests;        /* name -> the guest as guest.show gives it now */
 	json_t *configuration; /* NULL before site_fetch_configuration */
 	json_t *backups; /* site_safety.c: all that the cluster and the site lead to; NULL: not read yet */
+	int64_t paced_id,
+		next_us; /* the last request that was counted; when the agent's rate allows the next */
 };
 
 /* Adds the changes that @s asks for. 0, or the exit code after it has told why. */
