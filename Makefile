@@ -222,6 +222,7 @@ lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a) $(B)/include/unit
 		$(call pkg_cflags,$(call pkgs_of,$(ROOMS)))
 	@$(PYTHON) tests/lint/ledger_owners.py --self-test $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
 	@$(PYTHON) tests/lint/ledger_owners.py --check $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
+	@codespell --ignore-words tests/lint/spelling.txt README.md agentd/HACKING.md $(MANUALS) $(shell find docs -name '*.md')
 	@$(PYTHON) tests/lint/lint.py --self-test
 	@$(PYTHON) tests/lint/lint.py --objects $(B)/obj \
 		$(foreach r,$(ROOMS),--room "$r:$($r.dir) $($r.inner:%=$($r.dir)/%):$($r.adapters):$($r.pure):$($r.may)")

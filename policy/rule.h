@@ -80,7 +80,7 @@ enum rule_kind {
 };
 TABLE_DECLARE(rule_kind, enum rule_kind);
 
-/* The state that RULE_ORDER waits for. READY: the guest says so itself, see readiness in domus(8). */
+/* The state that RULE_ORDER waits for. READY: the guest says so itself, see readiness in domus-guest(5). */
 enum rule_until { UNTIL_STARTED, UNTIL_READY, UNTIL_STOPPED, RULE_UNTIL_MAX, RULE_UNTIL_INVALID = -1 };
 TABLE_DECLARE(rule_until, enum rule_until);
 

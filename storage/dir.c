@@ -83,7 +83,7 @@ static const struct {
 	{ EXIT_EXISTS, -EEXIST, "there is a file of that name already" },
 	{ EXIT_ODD, -EINVAL, "it is not a plain file; look at it and remove it by hand" },
 	{ EXIT_NO_POOL, -ENODEV,
-	  "the folder is not there: create it, or mount what belongs there" },
+	  "the directory is not there: create it, or mount what belongs there" },
 	{ EXIT_BARE, -ENOMEDIUM, "the directory has no mark and no volumes" },
 	{ EXIT_UNMOUNTED, -ENODEV, "the directory has lost its mark and its volumes; is the share mounted?" },
 	{ EXIT_SHRINKS, -EINVAL, "it is larger than that already, and is never made smaller" },
@@ -160,7 +160,7 @@ static int judge(const struct job *j, const struct child_end *end, struct err *r
 	if (end->timed_out)
 		return err_set(ret, -ETIMEDOUT,
 			       "%s %s%s%s: no answer after %" PRId64
-			       " s; is the folder's disk there?",
+			       " s; is the directory's disk there?",
 			       what, j->dir->path, slash, volume,
 			       op_rows[j->work.op].deadline_us / US_PER_S);
 	if (end->status == EXIT_ABSENT)
@@ -223,7 +223,7 @@ static void finish_list(struct job *j, struct err *err, const char *out, size_t 
 
 	if (err->code == 0 && dir_list_in(out, len, &infos) < 0)
 		err_set(err, -EOVERFLOW,
-			"list %s: too many volumes in one folder; use several pools", j->dir->path);
+			"list %s: too many volumes in one directory; use several pools", j->dir->path);
 	job_free(j);
 	done(arg, err, infos.v, infos.n);
 	vec_free(&infos);
@@ -406,7 +406,7 @@ static int dir_open(void *shared, const struct pool_conf *conf, const struct sto
 	(void)shared;
 	if (!path_ok(conf->path))
 		return err_set(ret_err, -EINVAL,
-			       "pool %s: the path must be a folder's, absolute, without . and .., "
+			       "pool %s: the path must be a directory's, absolute, without . and .., "
 			       "shorter than %d",
 			       conf->name, DIR_PATH_MAX);
 	d = mem_new(struct dir);

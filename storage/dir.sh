@@ -266,7 +266,7 @@ do_identify() {
 		trap 'rm -f -- "$t"' EXIT
 		if ! is_mark "$d/$m"; then
 			[ "$name" != '@STORAGE_IF_USED@' ] || is_used || exit 47
-			printf '%s\n' "$file" 'This folder is a pool of a Domus cluster: see domus-storage(7) before you remove this file.' \
+			printf '%s\n' "$file" 'This directory is a pool of a Domus cluster; see domus-storage(7) before you remove this file.' \
 				"site $(cat /proc/sys/kernel/random/uuid)" >"$t" && sync -- "$t" || exit 1
 			ln -T -- "$t" "$d/$m" 2>/dev/null || is_mark "$d/$m" || exit 42
 			rm -f -- "$accept"

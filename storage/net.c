@@ -65,7 +65,7 @@ static int net_open(enum net_kind kind, const struct pool_conf *conf, const stru
 	struct net *n;
 
 	if (!net_server_in(kind, conf->path, &server))
-		return err_set(ret_err, -EINVAL, "pool %s: %s is wanted, without a name and password", conf->name, kinds[kind].wanted);
+		return err_set(ret_err, -EINVAL, "pool %s: %s is expected, without a name and password", conf->name, kinds[kind].wanted);
 	n = mem_new(struct net);
 	n->env = site->env;
 	n->children = site->children;

@@ -116,7 +116,7 @@ int secrets_find(const char *dir, const char *pool, struct net_disk *disk, struc
 	snprintf(folder, sizeof(folder), "%s/pools/%s", dir, pool);
 	snprintf(whose, sizeof(whose), "pool %s", pool);
 	if (stat(folder, &st) < 0 || !S_ISDIR(st.st_mode) || others_may(&st, 022))
-		return err_set(ret_err, -EACCES, "pool %s: %s is no folder that only root can change", pool, folder);
+		return err_set(ret_err, -EACCES, "pool %s: %s is no directory that only root can change", pool, folder);
 	auth = disk->kind == NET_ISCSI ? NET_CHAP : is_there(folder, "keys.psk") ? NET_PSK : NET_X509;
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
 		const struct file *f = &files[i];

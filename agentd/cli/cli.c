@@ -6,6 +6,7 @@
 #include "base/saved.h"
 #include "phrasebook.h"
 #include "several.h"
+#include "suggest.h"
 #include "text.h"
 #include "base/meant.h"
 
@@ -15,37 +16,37 @@
 #include <time.h>
 
 const struct cli_noun cli_nouns[] = {
-	{ "status", "the cluster at a glance", cli_status_verbs },
-	{ "top", "what the guests use", cli_top_verbs },
-	{ "setup", "from an empty host to a member of a cluster", cli_setup_verbs },
-	{ "cluster", "give birth to a cluster, join one", cli_cluster_verbs },
-	{ "arm", "let policy act by itself again", cli_arm_verbs },
-	{ "disarm", "keep policy's hands off while people work", cli_disarm_verbs },
-	{ "node", "the hosts", cli_node_verbs },
-	{ "guest", "the virtual machines", cli_guest_verbs },
-	{ "template", "guests to make others of", cli_template_verbs },
-	{ "volume", "the guests' disks", cli_volume_verbs },
-	{ "snapshot", "what disks held at one moment", cli_snapshot_verbs },
-	{ "backup", "copies of guests in a repository", cli_backup_verbs },
-	{ "repository", "where backups are kept", cli_repository_verbs },
-	{ "image", "disks as files from elsewhere, or for elsewhere", cli_image_verbs },
-	{ "pool", "where volumes are kept", cli_pool_verbs },
-	{ "guard", "fail over by watchdogs, without fence devices", cli_guard_verbs },
-	{ "fence", "how a lost node is switched off", cli_fence_verbs },
-	{ "alert", "who is told of trouble", cli_alert_verbs },
-	{ "ledger", "what the nodes have agreed on, as a log and a file", cli_ledger_verbs },
-	{ "check", "what is set up unwisely", cli_check_verbs },
-	{ "apply", "make the cluster as a folder says", cli_apply_verbs },
-	{ "diff", "what differs from a folder", cli_diff_verbs },
-	{ "policy", "the rules by which the cluster decides", cli_policy_verbs },
-	{ "plan", "what would happen", cli_plan_verbs },
-	{ "capacity", "which losses the cluster would survive", cli_capacity_verbs },
-	{ "export", "the cluster's outline, or its site directory", cli_export_verbs },
-	{ "import", "another manager's configuration", cli_import_verbs },
-	{ "events", "what has happened", cli_events_verbs },
-	{ "why", "why a guest is where it is", cli_why_verbs },
-	{ "request", "what became of an order", cli_request_verbs },
-	{ "resource", "for Pacemaker's resource agents, not for people", cli_resource_verbs },
+	{ "status", "show the state of the cluster", cli_status_verbs },
+	{ "top", "show the guests' resource use", cli_top_verbs },
+	{ "setup", "set up a host, and create or join a cluster", cli_setup_verbs },
+	{ "cluster", "create, join, update or restore a cluster", cli_cluster_verbs },
+	{ "arm", "resume automatic fencing, recovery and migration", cli_arm_verbs },
+	{ "disarm", "suspend automatic fencing, recovery and migration", cli_disarm_verbs },
+	{ "node", "manage the hosts of the cluster", cli_node_verbs },
+	{ "guest", "manage virtual machines", cli_guest_verbs },
+	{ "template", "manage templates for new guests", cli_template_verbs },
+	{ "volume", "manage the guests' disks", cli_volume_verbs },
+	{ "snapshot", "create, revert and delete snapshots", cli_snapshot_verbs },
+	{ "backup", "back up and restore guests", cli_backup_verbs },
+	{ "repository", "manage backup repositories", cli_repository_verbs },
+	{ "image", "import and export disk images", cli_image_verbs },
+	{ "pool", "manage storage pools", cli_pool_verbs },
+	{ "guard", "manage watchdog self-fencing", cli_guard_verbs },
+	{ "fence", "manage fence devices", cli_fence_verbs },
+	{ "alert", "manage the recipients of alerts", cli_alert_verbs },
+	{ "ledger", "inspect and export the ledger, the replicated cluster database", cli_ledger_verbs },
+	{ "check", "check this node's configuration", cli_check_verbs },
+	{ "apply", "apply the desired state from a site directory", cli_apply_verbs },
+	{ "diff", "compare the cluster with a site directory", cli_diff_verbs },
+	{ "policy", "manage the rules for placement and recovery", cli_policy_verbs },
+	{ "plan", "preview a drain, a failure, a migration or new rules", cli_plan_verbs },
+	{ "capacity", "show which node failures the cluster would survive", cli_capacity_verbs },
+	{ "export", "export the cluster's outline or its site directory", cli_export_verbs },
+	{ "import", "convert another cluster manager's configuration", cli_import_verbs },
+	{ "events", "show the event log", cli_events_verbs },
+	{ "why", "explain the state and placement of a guest or node", cli_why_verbs },
+	{ "request", "look up the outcome of a request", cli_request_verbs },
+	{ "resource", "internal commands for Pacemaker's resource agents", cli_resource_verbs },
 	{ 0 }
 };
 
@@ -229,12 +230,11 @@ void cli_warn_old(struct cli *cli, const struct reply *r)
 		return;
 	cli->warned = true;
 	if (r->index == 0) {
-		cli_error(cli, 0, "this node knows of no cluster yet: see: domus status");
+		cli_error(cli, 0, "this node is in no cluster yet; see `domus status`");
 		return;
 	}
 	cli_error(cli, 0,
-		  "not current: this node cannot reach the majority, or has not caught up: "
-		  "what it shows is what it knew at index %llu",
+		  "not current: this node has no quorum or has not caught up, and shows its state as of index %llu",
 		  (unsigned long long)r->index);
 }
 
@@ -342,7 +342,7 @@ json_t *cli_member(const json_t *list, const char *key, const char *value)
 
 static int usage_error(struct cli *cli, const char *what, const char *arg)
 {
-	return cli_error(cli, EXIT_USAGE, "%s \"%s\": see: domus help", what, arg);
+	return cli_error(cli, EXIT_USAGE, "%s \"%s\"; see `domus help`", what, arg);
 }
 
 static int unknown_option(struct cli *cli, const char *arg)
@@ -359,7 +359,7 @@ static int unknown_option(struct cli *cli, const char *arg)
 /* Takes the option at @argv[*i]. 0, or the exit code. */
 static int take_option(struct cli *cli, int argc, char **argv, int *i)
 {
-	const char *arg = argv[*i];
+	const char *arg = strcmp(argv[*i], "-h") ? argv[*i] : "--help";
 	size_t len = strcspn(arg, "=");
 
 	for (int o = 0; o < OPT_MAX; o++) {
@@ -393,7 +393,7 @@ static int check_texts(struct cli *cli, int argc, char **argv)
 
 		if (!text)
 			return cli_error(cli, EXIT_USAGE,
-					 "argument %d is not UTF-8: names and texts have to be", i);
+					 "argument %d is not valid UTF-8", i);
 		json_decref(text);
 	}
 	return 0;
@@ -430,7 +430,7 @@ static const struct cli_verb *verb_find(const struct cli_noun *noun, const char 
 	for (const struct cli_verb *v = noun->verbs; v->name; v++)
 		if (strcmp(v->name, name) == 0)
 			return v;
-	return NULL;
+	return suggest_alias(noun, name);
 }
 
 /* A command that was copied from a formatted text looks right, and is not. A value behind "=" may be a secret. */
@@ -453,7 +453,7 @@ static int check_args(struct cli *cli)
 	where(cli, verb, sizeof(verb));
 	for (int o = 0; o < OPT_MAX; o++)
 		if (cli->options[o] && !(allowed & OPT_BIT(o)))
-			return cli_error(cli, EXIT_USAGE, "%s: no option %s: see: domus %s --help",
+			return cli_error(cli, EXIT_USAGE, "%s has no option %s; see `domus %s --help`",
 					 verb, cli_options[o].name, verb);
 	if (cli->n_args < cli->verb->min || (cli->verb->max >= 0 && cli->n_args > cli->verb->max))
 		return cli_error(cli, EXIT_USAGE, "usage: domus %s%s%s", verb,
@@ -461,19 +461,17 @@ static int check_args(struct cli *cli)
 	return 0;
 }
 
-static int run_verb(struct cli *cli, const struct cli_noun *noun)
+/* @skip: the arguments before the subcommand. */
+static int run_subcommand(struct cli *cli, const struct cli_noun *noun, int skip)
 {
-	int skip = 1, r;
+	int r;
 
 	cli->noun = noun->name;
 	cli->verb = verb_find(noun, "");
-	if (!cli->verb && cli->n_args > 1) {
-		cli->verb = verb_find(noun, cli->args[1]);
-		skip = 2;
-	}
+	if (!cli->verb && cli->n_args > skip)
+		cli->verb = verb_find(noun, cli->args[skip++]);
 	if (!cli->verb && cli->n_args > 1)
-		return cli_error(cli, EXIT_USAGE, "%s: no verb \"%s\": see: domus %s --help",
-				 noun->name, cli->args[1], noun->name);
+		return suggest_subcommand(cli, noun, cli->args[1]);
 	if (cli->verb && cli->options[OPT_HELP]) {
 		cli_help_verb(cli->io->out, noun, cli->verb);
 		return 0;
@@ -484,15 +482,17 @@ static int run_verb(struct cli *cli, const struct cli_noun *noun)
 	}
 	cli->args += skip;
 	cli->n_args -= skip;
+	suggest_inner_alias(cli);
 	r = check_args(cli);
 	if (r == 0)
 		r = cli->verb->max == CLI_GUESTS ? several_run(cli) : cli->verb->run(cli);
 	if (r == EXIT_USAGE)
 		name_signs(cli);
+	if (r == reply_exit_code(REPLY_NOT_FOUND))
+		suggest_name(cli);
 	return r;
 }
 
-/* "help", "help NOUN", or --help alone. */
 static int refuse_noun(struct cli *cli, const char *word)
 {
 	struct meant meant = meant_begin(word, strlen(word));
@@ -504,6 +504,7 @@ static int refuse_noun(struct cli *cli, const char *word)
 	return usage_error(cli, "unknown command", word);
 }
 
+/* "help", "help NOUN", or --help alone. */
 static int run_help(struct cli *cli)
 {
 	const char *word = cli->n_args > 1 ? cli->args[1] : NULL;
@@ -511,9 +512,11 @@ static int run_help(struct cli *cli)
 
 	if (word && phrasebook_print(cli->io->out, word))
 		return 0;
-	if (word && !noun && strcmp(word, "help") != 0)
-		return usage_error(cli, "unknown command", word);
-	if (noun)
+	if (word && !noun && strcmp(word, "help") != 0 && strcmp(word, "all") != 0)
+		return refuse_noun(cli, word);
+	if (word && strcmp(word, "all") == 0)
+		cli_help_all(cli->io->out);
+	else if (noun)
 		cli_help_noun(cli->io->out, noun);
 	else
 		cli_help(cli->io->out);
@@ -526,7 +529,9 @@ static int run(struct cli *cli)
 	const struct cli_noun *noun = word ? noun_find(word) : NULL;
 
 	if (noun)
-		return run_verb(cli, noun);
+		return run_subcommand(cli, noun, 1);
+	if (word && strcmp(word, "ls") == 0)
+		return run_subcommand(cli, noun_find("guest"), 0);
 	if (!word ? cli->options[OPT_HELP] != NULL : strcmp(word, "help") == 0)
 		return run_help(cli);
 	if (word)
@@ -545,7 +550,7 @@ static int answer_foreign_verb(struct cli *cli, int argc, char **argv)
 	if (at >= argc || (noun && (noun->verbs != cli_guest_verbs || verb_find(noun, argv[at]))))
 		return 0;
 	ours = phrasebook_find(argv[at]);
-	return ours ? cli_error(cli, EXIT_USAGE, "unknown command \"%s\": here that is: domus %s", argv[at], ours) : 0;
+	return ours ? cli_error(cli, EXIT_USAGE, "unknown command \"%s\"; in Domus that is `domus %s`", argv[at], ours) : 0;
 }
 
 int cli_main(int argc, char **argv, const struct cli_io *io)
@@ -554,7 +559,7 @@ int cli_main(int argc, char **argv, const struct cli_io *io)
 	_cleanup_(mem_freep) char **args = NULL;
 	int r;
 
-	if (argc == 2 && strcmp(argv[1], "--version") == 0) {
+	if (argc == 2 && (strcmp(argv[1], "--version") == 0 || strcmp(argv[1], "version") == 0)) {
 		fprintf(io->out, "domus %s\n", DOMUS_VERSION);
 		return 0;
 	}

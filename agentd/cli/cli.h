@@ -182,7 +182,8 @@ int cli_main(int argc, char **argv, const struct cli_io *io);
 int cli_take_args(struct cli *cli, int argc, char **argv);
 
 /* help.c */
-void cli_help(FILE *f);
+void cli_help(FILE *f); /* one screen */
+void cli_help_all(FILE *f);
 void cli_help_noun(FILE *f, const struct cli_noun *noun);
 void cli_help_verb(FILE *f, const struct cli_noun *noun, const struct cli_verb *verb);
 /* The table of options, in the order of enum cli_option; @argument NULL: a flag. */

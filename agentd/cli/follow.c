@@ -91,12 +91,13 @@ static int given_up(struct follow *f, const struct buf *text)
 	progress(f, &nothing);
 	if (alone)
 		return cli_error(f->cli, EXIT_UNKNOWN,
-				 "%s %s: %s: outcome not known: this node has lost the majority: "
-				 "ask another node",
+				 "%s %s: %s: outcome not known, since this node has lost quorum; "
+				 "check on another node",
 				 f->cli->noun, f->cli->verb->name, so_far(f, text));
-	return cli_error(f->cli, EXIT_UNKNOWN,
-			 "%s %s: %s: not done after %d s, but still wanted: see: domus events",
-			 f->cli->noun, f->cli->verb->name, so_far(f, text), f->timeout_s);
+	return cli_error(
+		f->cli, EXIT_UNKNOWN,
+		"%s %s: %s: not done after %d s; the cluster keeps trying, see `domus events`",
+		f->cli->noun, f->cli->verb->name, so_far(f, text), f->timeout_s);
 }
 
 int follow(struct follow *f, struct reply *ret)

@@ -2,96 +2,98 @@
  * Help, made from the tables of nouns, verbs and options. */
 #include "cli.h"
 
+#include "base/mem.h"
+
 #include <string.h>
 
 const struct cli_option_info cli_options[OPT_MAX] = {
-	[OPT_JSON] = { "--json", NULL, "the answer as JSON, for programs" },
-	[OPT_SOCKET] = { "--socket", "SUFFIX", "ask the agent with this socket suffix" },
-	[OPT_HELP] = { "--help", NULL, "this help" },
-	[OPT_NOW] = { "--now", NULL, "at once: the guest is not asked, its process is ended" },
-	[OPT_LATER] = { "--later", NULL, "at the guest's next start, also what could change at once" },
-	[OPT_WITH_DISKS] = { "--with-disks", NULL, "disks in the node's own folders go along" },
+	[OPT_JSON] = { "--json", NULL, "print the result as JSON" },
+	[OPT_SOCKET] = { "--socket", "SUFFIX", "connect to the agent with this socket suffix" },
+	[OPT_HELP] = { "--help", NULL, "show this help" },
+	[OPT_NOW] = { "--now", NULL, "power off at once, without a shutdown" },
+	[OPT_LATER] = { "--later", NULL, "apply the change at the next start, not live" },
+	[OPT_WITH_DISKS] = { "--with-disks", NULL, "also migrate disks on the node's local storage" },
 	[OPT_PLAIN] = { "--plain", NULL, "do not encrypt" },
-	[OPT_BANDWIDTH] = { "--bandwidth", "SIZE", "at most so much in a second, as in 100M" },
+	[OPT_BANDWIDTH] = { "--bandwidth", "SIZE", "limit the bytes per second, as in 100M" },
 	[OPT_STREAMS] = { "--streams", "N", "for fast networks: 1 to 16 connections; needs --plain and QEMU 10" },
-	[OPT_CANCEL] = { "--cancel", NULL, "give up the migration or update that is under way" },
-	[OPT_DISKS] = { "--disks", NULL, "and the volumes that only this guest writes" },
-	[OPT_YES] = { "--yes", NULL, "do not ask" },
-	[OPT_NO_WAIT] = { "--no-wait", NULL, "return when it is ordered, not when it is done" },
+	[OPT_CANCEL] = { "--cancel", NULL, "cancel the running migration or update" },
+	[OPT_DISKS] = { "--disks", NULL, "also delete the volumes that only this guest writes to" },
+	[OPT_YES] = { "--yes", NULL, "do not ask for confirmation" },
+	[OPT_NO_WAIT] = { "--no-wait", NULL, "return without waiting for completion" },
 	[OPT_ON] = { "--on", "NODE", "on this node" },
-	[OPT_LVM] = { "--lvm", "GROUP", "of logical volumes, in this volume group on disks that all nodes reach" },
-	[OPT_NBD] = { "--nbd", "HOST[:PORT]", "of the exports of this NBD server" },
-	[OPT_DRBD] = { "--drbd", "GROUP:NODE,NODE", "of volumes with a copy on each of two nodes" },
-	[OPT_ISCSI] = { "--iscsi", "PORTAL[:PORT]/TARGET", "of the LUNs of this iSCSI target" },
-	[OPT_RESERVATIONS] = { "--reservations", NULL, "the group's disks refuse writes of nodes that count as off" },
-	[OPT_FOLLOW] = { "--follow", NULL, "go on with what happens from now on" },
+	[OPT_LVM] = { "--lvm", "GROUP", "use this LVM volume group on shared disks" },
+	[OPT_NBD] = { "--nbd", "HOST[:PORT]", "use the exports of this NBD server" },
+	[OPT_DRBD] = { "--drbd", "GROUP:NODE,NODE", "replicate volumes between two nodes with DRBD" },
+	[OPT_ISCSI] = { "--iscsi", "PORTAL[:PORT]/TARGET", "use the LUNs of this iSCSI target" },
+	[OPT_RESERVATIONS] = { "--reservations", NULL, "fence the group's disks with SCSI persistent reservations" },
+	[OPT_FOLLOW] = { "--follow", NULL, "keep printing new events" },
 	[OPT_AFTER] = { "--after", "N", "all events after this number, not just the newest 50" },
 	[OPT_SINCE] = { "--since", "TIME", "all events since then: 10min, 2h, 1d, 14:05, 2026-03-01" },
 	[OPT_GUEST] = { "--guest", "GUEST", "all events of this guest" },
 	[OPT_NODE] = { "--node", "NODE", "all events of this node, and of guests on it" },
-	[OPT_CURRENT] = { "--current", NULL, "fail unless the majority confirms that the answer is up to date" },
+	[OPT_CURRENT] = { "--current", NULL, "fail unless a quorum confirms that the answer is up to date" },
 	[OPT_SOFTDOG] = { "--softdog", NULL, "accept the kernel's software watchdog, which can hang with the kernel" },
 	[OPT_KEEP_TOKEN] = { "--keep-token", NULL, "leave corosync.conf as it is" },
-	[OPT_ONLY_DOMUS] = { "--only-domus", NULL, "only Domus's own packages" },
+	[OPT_ONLY_DOMUS] = { "--only-domus", NULL, "update only Domus's own packages" },
 	[OPT_REBOOT] = { "--reboot", "WHEN", "always, never, or auto: if the packages need it (default)" },
 	[OPT_EXIT_CODE] = { "--exit-code", NULL, "for monitoring: one line; exit 0 ok, 1 warning, 2 critical, 3 unknown" },
-	[OPT_ARBITER] = { "--arbiter", NULL, "to vote and to own nothing: no guest is placed there" },
-	[OPT_VERIFIED_OFF] = { "--verified-off", "NODES", "voters that you have seen to be off, by commas" },
-	[OPT_FROM] = { "--from", "FILE", "about the cluster of an outline (see domus export), without any agent" },
-	[OPT_APPLY] = { "--apply", NULL, "and order it, unless anything has changed since it was planned" },
-	[OPT_FORCE] = { "--force", NULL, "override what speaks against it: rules, reserved room, a fence device that does not answer" },
-	[OPT_RULES] = { "--rules", "FILE", "by these rules, not by those in force" },
-	[OPT_LOSSES] = { "--losses", "N", "how many fail together; default: what a reserve rule says, else 1" },
+	[OPT_ARBITER] = { "--arbiter", NULL, "join as an arbiter, which votes but runs no guests" },
+	[OPT_VERIFIED_OFF] = { "--verified-off", "NODES", "the nodes that you have verified to be off, separated by commas" },
+	[OPT_FROM] = { "--from", "FILE", "work offline on an outline from domus export" },
+	[OPT_APPLY] = { "--apply", NULL, "execute the plan, unless the cluster has changed meanwhile" },
+	[OPT_FORCE] = { "--force", NULL, "override checks, such as rules, reserved capacity or an unreachable fence device" },
+	[OPT_RULES] = { "--rules", "FILE", "use these rules instead of the active ones" },
+	[OPT_LOSSES] = { "--losses", "N", "how many fail together; default: from a reserve rule, else 1" },
 	[OPT_MEDIA] = { "--media", "ISO", "install from this ISO: a file or a volume" },
 	[OPT_IMAGE] = { "--image", "IMAGE", "copy this cloud image: a file, a URL or a volume" },
-	[OPT_NETBOOT] = { "--netboot", "URL", "boot the installer's kernel of this tree: a URL or a folder" },
-	[OPT_OS] = { "--os", "NAME", "the system, such as debian12 or win11; default: what the medium says" },
+	[OPT_NETBOOT] = { "--netboot", "URL", "boot the installer's kernel of this tree: a URL or a directory" },
+	[OPT_OS] = { "--os", "NAME", "the operating system, such as debian12 or win11; default: detected" },
 	[OPT_ANSWERS] = { "--answers", "FILE", "your own preseed, kickstart, AutoYaST, autounattend or cloud-init file" },
 	[OPT_USER] = { "--user", "NAME", "the first user, who may use sudo; default: domus" },
 	[OPT_PASSWORD_FILE] = { "--password-file", "FILE", "that user's password, or its hash" },
 	[OPT_SSH_KEY] = { "--ssh-key", "FILE", "that user's public keys" },
 	[OPT_HOSTNAME] = { "--hostname", "NAME", "default: the guest's name" },
 	[OPT_NETWORK_CONFIG] = { "--network-config", "FILE", "cloud-init's network settings; default: DHCP" },
-	[OPT_KERNEL_ARGS] = { "--kernel-args", "TEXT", "more words for the installer's kernel" },
-	[OPT_MEMORY] = { "--memory", "SIZE", "default: what the system needs" },
-	[OPT_VCPUS] = { "--vcpus", "N", "processors; default: what the system needs" },
-	[OPT_DISK_SIZE] = { "--disk-size", "SIZE", "default: what the system needs" },
+	[OPT_KERNEL_ARGS] = { "--kernel-args", "TEXT", "extra arguments for the installer's kernel" },
+	[OPT_MEMORY] = { "--memory", "SIZE", "default: what the operating system needs" },
+	[OPT_VCPUS] = { "--vcpus", "N", "default: what the operating system needs" },
+	[OPT_DISK_SIZE] = { "--disk-size", "SIZE", "default: what the operating system needs" },
 	[OPT_POOL] = { "--pool", "POOL", "the pool for new volumes" },
-	[OPT_BRIDGE] = { "--bridge", "BRIDGE", "for the cards; install: also none, default the host's only bridge; define: also OLD=NEW" },
-	[OPT_UEFI] = { "--uefi", NULL, "UEFI instead of a BIOS" },
-	[OPT_TIMEOUT] = { "--timeout", "TIME", "give up and remove the guest after 90s, 30min, 2h; default with answers: 4h" },
-	[OPT_STOP] = { "--stop", NULL, "do not wait for migrations: ask its guests to stop" },
+	[OPT_BRIDGE] = { "--bridge", "BRIDGE", "the NICs' bridge; install also takes none, and define OLD=NEW" },
+	[OPT_UEFI] = { "--uefi", NULL, "use UEFI instead of BIOS" },
+	[OPT_TIMEOUT] = { "--timeout", "TIME", "cancel and remove the guest after 90s, 30min, 2h; default if unattended: 4h" },
+	[OPT_STOP] = { "--stop", NULL, "shut the guests down instead of migrating them" },
 	[OPT_TO] = { "--to", "REPOSITORY", "a repository; root may also name a directory on the guest's node" },
 	[OPT_IN] = { "--in", "REPOSITORY", "a repository; root may also name a directory on this host" },
 	[OPT_AS] = { "--as", "NEW", "as a new guest; with --only, as a new volume" },
 	[OPT_ONLY] = { "--only", "DISK", "one disk, such as disk1" },
 	[OPT_FULL] = { "--full", NULL, "a full backup, not an incremental one; check: read all backups" },
-	[OPT_WITH_MEMORY] = { "--with-memory", NULL, "keep the guest's memory too; it pauses meanwhile" },
+	[OPT_WITH_MEMORY] = { "--with-memory", NULL, "include the guest's memory; the guest pauses meanwhile" },
 	[OPT_FORGET] = { "--forget", NULL, "delete its saved memory instead" },
-	[OPT_ADOPT] = { "--adopt", NULL, "the disks that the file names become volumes as they are" },
-	[OPT_IMPORT] = { "--import", NULL, "the disks that the file names are copied into volumes" },
-	[OPT_NAME] = { "--name", "NAME", "instead of the name in the file" },
+	[OPT_ADOPT] = { "--adopt", NULL, "use the file's disks in place, as volumes" },
+	[OPT_IMPORT] = { "--import", NULL, "copy the file's disks into new volumes" },
+	[OPT_NAME] = { "--name", "NAME", "override the name in the file" },
 	[OPT_TEXT] = { "--text", NULL, "type a text, as on a US keyboard" },
-	[OPT_FORMAT] = { "--format", "FORMAT", "of a volume raw or qcow2; of an image also vmdk, vdi, vhdx, vpc; of an import also iso" },
-	[OPT_SPARSE] = { "--sparse", NULL, "take space only when it is written to" },
-	[OPT_SHARED] = { "--shared", NULL, "for several guests at a time: safe only with a cluster file system on it" },
-	[OPT_THIN] = { "--thin", NULL, "keep only what differs: the source can then neither be changed nor deleted" },
+	[OPT_FORMAT] = { "--format", "FORMAT", "raw or qcow2; for images also vmdk, vdi, vhdx, vpc; for imports also iso" },
+	[OPT_SPARSE] = { "--sparse", NULL, "allocate space on demand (thin provisioning)" },
+	[OPT_SHARED] = { "--shared", NULL, "allow several guests at once; safe only with a cluster file system" },
+	[OPT_THIN] = { "--thin", NULL, "create a linked clone; its source cannot be changed or deleted then" },
 	[OPT_ZERO] = { "--zero", NULL, "overwrite it with zeros first" },
-	[OPT_DISCARD] = { "--discard", NULL, "tell the disk that it is not needed any more" },
-	[OPT_SNAPSHOT] = { "--snapshot", "NAME", "as it was at this snapshot" },
+	[OPT_DISCARD] = { "--discard", NULL, "discard (TRIM) its blocks first" },
+	[OPT_SNAPSHOT] = { "--snapshot", "NAME", "clone this snapshot" },
 	[OPT_SHA256] = { "--sha256", "SUM", "refuse the file if it has another checksum" },
-	[OPT_NOTE] = { "--note", "TEXT", "what is new in this version" },
+	[OPT_NOTE] = { "--note", "TEXT", "describe this version" },
 	[OPT_TEMPLATE] = { "--template", "TEMPLATE", "in a site's file: the guest is an instance of it" },
 	[OPT_ORIGIN] = { "--origin", "TEMPLATE@VERSION", "the guest counts as an instance of it" },
-	[OPT_PASSPHRASE_FILE] = { "--passphrase-file", "FILE", "its first line is the repository's passphrase" },
+	[OPT_PASSPHRASE_FILE] = { "--passphrase-file", "FILE", "read the repository's passphrase from this file" },
 	[OPT_READ_ONLY] = { "--read-only", NULL, "this cluster writes and deletes nothing there" },
-	[OPT_OLD_CLUSTER_IS_OFF] = { "--old-cluster-is-off", NULL, "you have seen that all old hosts are off: start guests, fencing and backups" },
-	[OPT_CONFIGURATION] = { "--configuration", "FILE", "this stored configuration instead of the newest one" },
+	[OPT_OLD_CLUSTER_IS_OFF] = { "--old-cluster-is-off", NULL, "confirm that all old hosts are off; starts guests, fencing and backups" },
+	[OPT_CONFIGURATION] = { "--configuration", "FILE", "use this stored configuration instead of the newest" },
 	[OPT_FILESYSTEM] = { "--filesystem", "DEVICE", "one file system of the guest, such as /dev/sdb1, instead of its tree" },
-	[OPT_MACHINE] = { "--machine", "NAME", "this one of several machines in an OVF" },
+	[OPT_MACHINE] = { "--machine", "NAME", "choose one of several machines in an OVF" },
 	[OPT_VERBOSE] = { "--verbose", NULL, "also list the minor settings that are left out" },
-	[OPT_POWER_ON] = { "--power-on", NULL, "switch the node on again once it is proven off" },
-	[OPT_DRY_RUN] = { "--dry-run", NULL, "only say what would be done" },
+	[OPT_POWER_ON] = { "--power-on", NULL, "power the node on again after fencing" },
+	[OPT_DRY_RUN] = { "--dry-run", NULL, "only show what would be done" },
 };
 
 static void verb_line(FILE *f, const struct cli_noun *noun, const struct cli_verb *v)
@@ -122,14 +124,41 @@ static void option_lines(FILE *f, cli_option_set options)
 
 void cli_help(FILE *f)
 {
-	fputs("usage: domus NOUN VERB [ARGUMENTS]\n\n", f);
+	static const char *const rows[][3] = {
+		{ "Guests", "guest, template", "create, run, change and migrate VMs" },
+		{ "", "snapshot", "create and revert snapshots" },
+		{ "", "backup, repository", "back up and restore" },
+		{ "Storage", "pool, volume, image", "manage storage, disks and disk images" },
+		{ "Cluster", "setup, cluster", "create, join, update or restore it" },
+		{ "", "node, ledger", "maintain hosts and the cluster database" },
+		{ "Availability", "fence, guard", "set up fence devices and watchdogs" },
+		{ "", "policy", "set rules for placement and recovery" },
+		{ "", "plan, capacity", "preview drains and failures" },
+		{ "", "disarm, arm", "suspend and resume automatic recovery" },
+		{ "Monitoring", "status, top, events", "show state, load and history" },
+		{ "", "check, why, request", "diagnose" },
+		{ "", "alert", "send mail or webhooks on trouble" },
+		{ "Automation", "apply, diff, export", "keep the desired state in files" },
+		{ "", "import, resource", "move from Pacemaker, or work with it" },
+	};
+
+	fputs("usage: domus [--host [USER@]NODE] COMMAND [SUBCOMMAND] [ARGUMENTS] [--json]\n\n", f);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		fprintf(f, "%-14s%-22s%s\n", rows[i][0], rows[i][1], rows[i][2]);
+	fputs("\ndomus COMMAND --help      its subcommands and options\n"
+	      "domus help all            all subcommands; man 8 domus has the details\n"
+	      "domus help qm|virsh|xl    Proxmox's, libvirt's or Xen's commands, and ours\n", f);
+}
+
+void cli_help_all(FILE *f)
+{
+	fputs("usage: domus [--host [USER@]NODE] COMMAND [SUBCOMMAND] [ARGUMENTS]\n\n", f);
 	for (const struct cli_noun *n = cli_nouns; n->name; n++)
 		for (const struct cli_verb *v = n->verbs; v->name; v++)
 			verb_line(f, n, v);
-	fputs("\nfor all:\n", f);
+	fputs("\ncommon options:\n", f);
 	option_lines(f, OPT(JSON) | OPT(SOCKET) | OPT(HELP));
-	fputs("\nFrom another machine, by ssh: domus --host [USER@]NODE NOUN VERB ...\n", f);
-	fputs("\nMore: domus NOUN --help, domus NOUN VERB --help, domus help xl|xm|virsh|qm, man 8 domus\n", f);
+	fputs("\nls stands for list, and rm for delete or remove. --host runs the command there by ssh.\n", f);
 }
 
 void cli_help_noun(FILE *f, const struct cli_noun *noun)
@@ -142,7 +171,7 @@ void cli_help_noun(FILE *f, const struct cli_noun *noun)
 		options |= v->options;
 	}
 	if (options)
-		fputs("\noptions of some of them:\n", f);
+		fputs("\noptions (see domus COMMAND SUBCOMMAND --help for which apply):\n", f);
 	option_lines(f, options);
 }
 

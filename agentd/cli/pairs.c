@@ -35,7 +35,7 @@ static int take_param(struct cli *cli, const char *arg, json_t *params)
 	int ret = 0;
 
 	if (!eq || eq == arg || (size_t)(eq - arg) >= sizeof(key))
-		return cli_error(cli, EXIT_USAGE, "%s %s: %s: KEY=VALUE or KEY=@FILE is wanted",
+		return cli_error(cli, EXIT_USAGE, "%s %s: %s: expected KEY=VALUE or KEY=@FILE",
 				 cli->noun, cli->verb->name, arg);
 	snprintf(key, sizeof(key), "%.*s", (int)(eq - arg), arg);
 	if (eq[1] == '@')

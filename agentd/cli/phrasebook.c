@@ -108,6 +108,8 @@ const char *phrasebook_find(const char *verb)
 	/* qm's stop cuts the power, which a person who just says "stop" does not want. */
 	if (!strcmp(verb, "stop"))
 		verb = "shutdown";
+	if (!strcmp(verb, "rm"))
+		verb = "delete";
 	for (const struct phrase *p = phrasebook; p->ours; p++)
 		for (enum tool t = 0; t < TOOL_MAX; t++)
 			if (has_word(p->theirs[t], verb))
@@ -123,13 +125,13 @@ const char *phrasebook_option(const char *option)
 		{ "--live, --online",
 		  "leave it out: migrations and changes are live where they can be" },
 		{ "--persistent", "leave it out: a guest stays defined" },
-		{ "--cdrom", "say --media" },
-		{ "--location", "say --netboot" },
-		{ "--config", "say --later" },
+		{ "--cdrom", "use --media" },
+		{ "--location", "use --netboot" },
+		{ "--config", "use --later" },
 		{ "--remove-all-storage, --purge",
 		  "`domus guest delete GUEST --disks` deletes a guest with its data" },
-		{ "--copy-storage-all, --with-local-disks", "say --with-disks" },
-		{ "--bwlimit", "say --bandwidth" },
+		{ "--copy-storage-all, --with-local-disks", "use --with-disks" },
+		{ "--bwlimit", "use --bandwidth" },
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)

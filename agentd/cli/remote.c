@@ -50,7 +50,7 @@ static int become_ssh(struct cli *cli, const char *host, char **args)
 	const struct cli_io *io = cli->io;
 
 	if (!*host || *host == '-')
-		return cli_error(cli, EXIT_USAGE, "usage: domus --host [USER@]NODE NOUN VERB ...");
+		return cli_error(cli, EXIT_USAGE, "usage: domus --host [USER@]NODE COMMAND ...");
 	if (!*io->ssh)
 		return cli_error(cli, EXIT_USAGE, "%s cannot be reached: DOMUS_SSH is empty", host);
 	buf_printf(&script, "exec %s \"$@\"", io->ssh);

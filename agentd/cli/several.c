@@ -46,7 +46,7 @@ static int choose_by(struct cli *cli, const char *word, const json_t *list, json
 	if (fits)
 		return 0;
 	return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
-			 "%s %s: no guest %s %s, so nothing was ordered: see: domus guest list",
+			 "%s %s: no guest %s %s, so nothing was requested; see `domus guest list`",
 			 cli->noun, cli->verb->name, is_pattern(word) ? "fits" : "is called", word);
 }
 

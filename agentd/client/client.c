@@ -75,7 +75,7 @@ static enum reply_code take(struct reply *r, const struct buf *text)
 	r->root = json_loadb(buf_cstr(text), text->len, JSON_REJECT_DUPLICATES, &error);
 	if (!json_is_object(r->root))
 		return set(r, REPLY_FAILED,
-			   "the agent's answer makes no sense: is it of another version?");
+			   "the agent's answer is invalid; is it another version?");
 	take_stamp(r);
 	if (!json_is_true(json_object_get(r->root, "ok")))
 		return take_refusal(r);
@@ -92,8 +92,8 @@ static enum reply_code lost(struct reply *r, enum method method, const struct er
 {
 	if (method_role(method) == ROLE_READ)
 		return set(r, err->code == -ETIMEDOUT ? REPLY_UNKNOWN : REPLY_NO_AGENT, err->text);
-	snprintf(r->error, sizeof(r->error),
-		 "%s: whether it was ordered is not known: see: domus events", err->text);
+	snprintf(r->error, sizeof(r->error), "%s; the outcome is not known, see `domus events`",
+		 err->text);
 	r->code = REPLY_UNKNOWN;
 	return r->code;
 }

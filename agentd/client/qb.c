@@ -85,7 +85,7 @@ static int exchange(void *ctx, const char *request, size_t len, int timeout_ms,
 		return err_set(ret_err, -ETIMEDOUT, "the agent did not answer within %d s",
 			       timeout_ms / 1000);
 	if (n == -ENOTCONN || n == -ECONNRESET || n == -EPIPE)
-		return err_set(ret_err, -ENOTCONN, "the agent has ended before it answered");
+		return err_set(ret_err, -ENOTCONN, "the agent exited before it answered");
 	if (n < 0)
 		return err_set(ret_err, (int)n, "asking the agent: %s", strerror((int)-n));
 	return 0;
@@ -112,8 +112,7 @@ static enum reply_code not_connected(int err, const char *service, struct err *r
 		return REPLY_BUSY;
 	}
 	err_set(ret_err, -err,
-		"no agent answers here as \"%s\" (%s): is domus-agentd running on this node? "
-		"On a new host say: domus setup; from another machine: domus --host NODE ...",
+		"no agent answers here as \"%s\" (%s); is domus-agentd running on this node? On a new host run `domus setup`; from another machine use `domus --host NODE ...`",
 		service, strerror(err));
 	return REPLY_NO_AGENT;
 }
@@ -146,7 +145,7 @@ static bool is_agent(qb_ipcc_connection_t *c, const char *service, struct err *r
 
 	if (qb_ipcc_auth_get(c, &pid, &uid, &gid) == 0 && (uid == 0 || uid == geteuid()))
 		return true;
-	err_set(ret_err, -EPERM, "who answers as \"%s\" is no agent, but process %d of user %u: look into that", service, (int)pid, (unsigned)uid);
+	err_set(ret_err, -EPERM, "socket \"%s\" is held by process %d (uid %u), not by domus-agentd", service, (int)pid, (unsigned)uid);
 	return false;
 }
 

@@ -173,7 +173,7 @@ void api_order_late(void *ctx, struct call *call)
 	order_abandon(ctx, call);
 	call->abandon = NULL;
 	call_fail(call, REPLY_UNKNOWN,
-		  "not yet known after %d s, it may still happen: ask again with: domus request %s",
+		  "not yet known after %d s, it may still happen; check with `domus request %s`",
 		  PROTO_ORDER_MS / 1000, call->order);
 }
 
@@ -273,7 +273,7 @@ int api_order_parse(const char *text, struct command_id *ret_id)
 
 static void not_found(struct call *call, const char *what, const char *name)
 {
-	call_fail(call, REPLY_NOT_FOUND, "%s: no such %s: see: domus %s list", name, what, what);
+	call_fail(call, REPLY_NOT_FOUND, "%s: no such %s; see `domus %s list`", name, what, what);
 }
 
 const struct guest *api_guest(struct api *api, struct call *call)

@@ -86,7 +86,7 @@ static void order_image(struct api *api, struct call *call, enum command_kind ki
 	engine_status(api->engine, &s);
 	n = model_node(engine_model(api->engine), s.node);
 	if (!n || api_is_arbiter(api)) {
-		call_fail(call, REPLY_REFUSED, "image: this node sees no storage: ask another one");
+		call_fail(call, REPLY_REFUSED, "image: this node sees no storage; run it on another node");
 		return;
 	}
 	if (call->params.path[0] != '/' && (kind != CMD_IMAGE_IMPORT || !url_ok(call->params.path))) {

@@ -131,13 +131,13 @@ static void fence_alarm(struct api *api, const struct engine_status *s, const st
 	struct err err = { 0 };
 
 	if (victim->fence_attempts && !node_online(victim) && victim->state != NODE_FENCED) {
-		snprintf(text, sizeof(text), "%s could not be fenced, so its guests stay down (%.200s): power it off, and say: domus node confirm-off %s",
+		snprintf(text, sizeof(text), "%s could not be fenced, so its guests stay down (%.200s); power it off, and run `domus node confirm-off %s`",
 			 victim->name, victim->device.why, victim->name);
 		jsonw_str(j, text);
 		return;
 	}
 	if (victim->state == NODE_LOST && !device_proves(victim) && model_memory_used(engine_model(api->engine), victim->id)) {
-		snprintf(text, sizeof(text), "%s is lost and no fence device proves it off, so its guests stay down: power it off, and say: domus node confirm-off %s",
+		snprintf(text, sizeof(text), "%s is lost and no fence device proves it off, so its guests stay down; power it off, and run `domus node confirm-off %s`",
 			 victim->name, victim->name);
 		jsonw_str(j, text);
 		return;
@@ -166,7 +166,7 @@ static void pool_alarms(const struct model *m, struct jsonw *j)
 	while ((p = map_next(m->pools, &it))) {
 		if (!space_is_full(p->total, p->free))
 			continue;
-		snprintf(text, sizeof(text), "pool %s is full (%llu MiB free): guests with sparse volumes stand still when they write: delete something, or enlarge it",
+		snprintf(text, sizeof(text), "pool %s is full (%llu MiB free), so guests with sparse volumes pause when they write; free some space, or enlarge it",
 			 p->name, (unsigned long long)p->free >> 20);
 		jsonw_str(j, text);
 	}
@@ -267,7 +267,7 @@ static void member_late(void *ctx, struct call *call)
 	struct engine_status s;
 
 	engine_status(api->engine, &s);
-	call_fail(call, REPLY_UNKNOWN, "not done after %d s, going on (%s): see: domus status",
+	call_fail(call, REPLY_UNKNOWN, "not done after %d s, still in progress (%s); see `domus status`",
 		  PROTO_ORDER_MS / 1000, s.why_not);
 }
 
@@ -297,7 +297,7 @@ static int can_begin(const struct api *api, bool joins, struct err *ret_err)
 		return ret_err->code;
 	/* An agent that has just started would otherwise found a second cluster in the ring. */
 	if (!joins && s.ledger.unheard)
-		return err_set(ret_err, -EAGAIN, "not every agent of the ring has said yet whether it has a cluster: see that they and corosync run");
+		return err_set(ret_err, -EAGAIN, "not every agent of the ring has reported whether it has a cluster; check that they and corosync are running");
 	return 0;
 }
 
@@ -405,7 +405,7 @@ void api_request_outcome(void *ctx, struct call *call)
 
 	if (api_order_parse(call->params.id, &id) < 0) {
 		call_fail(call, REPLY_BAD_REQUEST,
-			  "request: not an id: NODE:UUID:NUMBER is wanted");
+			  "request: expected an id of the form NODE:UUID:NUMBER");
 		return;
 	}
 	r = engine_outcome(api->engine, &id, &err, &index);

@@ -28,8 +28,8 @@ static int add(void *ctx, const char *name, const char *value, struct err *ret_e
 		return r;
 	if (*value && !c->node && strcmp(name, "name") != 0 && spec_has_key(name))
 		return err_set(ret_err, -EINVAL,
-			       "%s is a key of the definition, which no fact changes: see: domus "
-			       "guest set %s %s=VALUE",
+			       "%s is a key of the definition, which no fact changes; see `domus "
+			       "guest set %s %s=VALUE`",
 			       name, c->name, name);
 	return fact_set(*value ? &c->facts : &c->unset, &f, ret_err);
 }
@@ -42,7 +42,7 @@ void api_facts_set(void *ctx, struct call *call)
 	struct command c;
 
 	if (!call->params.name[0] == !call->params.node[0]) {
-		call_fail(call, REPLY_BAD_REQUEST, "either \"node\" or \"guest\" is wanted");
+		call_fail(call, REPLY_BAD_REQUEST, "either \"node\" or \"guest\" is expected");
 		return;
 	}
 	if (call->params.name[0] ? !api_guest(api, call) : !(n = api_node(api, call)))

@@ -158,9 +158,8 @@ void api_guard_alarms(const struct model *m, const struct engine_status *s, stru
 	const struct node *n;
 
 	if (s->frozen)
-		jsonw_str(j,
-			  SAY(s->node_name, " is frozen: its guests stand still until the majority "
-					    "answers, and may run on other nodes by now"));
+		jsonw_str(j, SAY(s->node_name, " is frozen: its guests are paused until it has "
+					       "quorum again, and may run on other nodes by now"));
 	while ((n = map_next(m->nodes, &it)))
 		node_alarm(m, n, s->clock_us, j);
 }
@@ -185,7 +184,8 @@ static void check_locks(const struct model *m, findings *ret)
 void check_guard(const struct check_facts *f, findings *ret)
 {
 	static const struct advice unguarded = {
-		SEVERITY_WARNING, "when it is lost, its guests wait for a fence device or a person",
+		SEVERITY_WARNING,
+		"when it is lost, its guests wait for a fence device or an operator",
 		"fix that; the node then arms itself"
 	};
 	static const struct advice wait = {

@@ -72,7 +72,7 @@ void api_guest_stop(void *ctx, struct call *call)
 	if (s.current)
 		order_want(api, call, DESIRED_STOPPED);
 	else
-		call_fail(call, REPLY_NOT_QUORATE, "%s; to power off all guests of this node before its host goes off: domus node shutdown --stop", s.why_not);
+		call_fail(call, REPLY_NOT_QUORATE, "%s; to power off all guests of this node before a shutdown, run `domus node shutdown --stop`", s.why_not);
 }
 
 void api_guest_pause(void *ctx, struct call *call)
@@ -90,7 +90,7 @@ void api_guest_resume(void *ctx, struct call *call)
 		return;
 	if (g->desired == DESIRED_STOPPED)
 		call_fail(call, REPLY_REFUSED,
-			  "%s is %s, not paused: start it with: domus guest start %s", g->name,
+			  "%s is %s, not paused; start it with `domus guest start %s`", g->name,
 			  guest_state_text(g->state), g->name);
 	else
 		order_want(ctx, call, DESIRED_RUNNING);

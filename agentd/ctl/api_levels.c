@@ -15,9 +15,9 @@ bool api_device(struct call *call, const struct node *n, struct fence_device *re
 
 	if (!device_count(n))
 		call_fail(call, REPLY_REFUSED,
-			  "%s: it has no fence device: see 'domus fence set --help'", n->name);
+			  "%s: it has no fence device; see `domus fence set --help`", n->name);
 	else if (number > device_count(n))
-		call_fail(call, REPLY_REFUSED, "%s has no device %zu: see 'domus fence show %s'",
+		call_fail(call, REPLY_REFUSED, "%s has no device %zu; see `domus fence show %s`",
 			  n->name, number, n->name);
 	else
 		*ret = device_at(n, number - 1);
@@ -199,10 +199,8 @@ void api_levels_alarms(const struct model *m, struct jsonw *j)
 			if (is_in_trouble(n, i, &what))
 				jsonw_str(j, SAY(n->name, ": ", what.text));
 		if (n->fence.cut && node_online(n))
-			jsonw_str(
-				j,
-				SAY(n->name,
-				    " is not unfenced yet, and starts no guest: see domus events"));
+			jsonw_str(j, SAY(n->name, " is not unfenced yet, and starts no guest; see "
+						  "`domus events`"));
 	}
 }
 
@@ -210,7 +208,7 @@ void check_levels(const struct check_facts *f, findings *ret)
 {
 	static const struct advice broken = {
 		SEVERITY_ERROR, "a level works only if all of its devices do",
-		"mend the device or install its agent, then: domus fence test NODE"
+		"fix the device or install its agent, then run `domus fence test NODE`"
 	};
 	struct map_iter it = { 0 };
 	const struct node *n;

@@ -40,7 +40,7 @@ static const char *turn_into(struct guest_spec *machine, const struct guest_spec
 	const struct spec_nic *nic;
 
 	if (machine->nics.n)
-		return "it was saved with a network card: see domus-backup(7)";
+		return "it was saved with a NIC; see domus-backup(7)";
 	STRCPY(machine->name, clone->name);
 	STRCPY(machine->hostname, clone->hostname);
 	machine->uuid = clone->uuid;
@@ -50,7 +50,7 @@ static const char *turn_into(struct guest_spec *machine, const struct guest_spec
 	vec_each(nic, &clone->nics) {
 		if (!nic->at.port || nic->at.port > ports ||
 		    spec_port_is_used(machine, nic->at.port))
-			return "a card of the clone is not on a free port";
+			return "a NIC of the clone is not on a free port";
 		vec_push(&machine->nics, *nic);
 	}
 	if (spec_ports(machine) != ports)

@@ -33,12 +33,12 @@ static int check_storage(const struct ends *e, bool with_disks, struct err *ret_
 		if (!v || sites_reach(e->m, v, e->to->id))
 			continue;
 		if (with_disks && obstacle)
-			return err_set(ret_err, -ENOSPC, "volume %s/%s cannot go along to %s: %s",
+			return err_set(ret_err, -ENOSPC, "volume %s/%s cannot migrate to %s: %s",
 				       v->pool, v->name, e->to->name, obstacle);
 		if (!with_disks && !obstacle)
 			return err_set(ret_err, -ENOSPC,
-				       "volume %s/%s lies on %s, and %s has a folder of its own: "
-				       "add --with-disks",
+				       "volume %s/%s lies on %s, and %s has its own local "
+				       "directory; add --with-disks",
 				       v->pool, v->name, e->from->name, e->to->name);
 	}
 	return 0;

@@ -218,7 +218,7 @@ static void down_late(void *ctx, struct call *call)
 	if (call->params.stop)
 		down_alone(api, call);
 	else
-		call_fail(call, REPLY_NOT_QUORATE, "%s; to power off its guests here: domus node shutdown --stop", s.why_not);
+		call_fail(call, REPLY_NOT_QUORATE, "%s; to power off its guests here, run `domus node shutdown --stop`", s.why_not);
 }
 
 static void order_down(struct api *api, struct call *call)

@@ -42,7 +42,7 @@ void api_policy_show(void *ctx, struct call *call)
 		if (!call->params.index || v->index == call->params.index)
 			found = v;
 	if (!found && call->params.index) {
-		call_fail(call, REPLY_NOT_FOUND, "%" PRIu64 ": no such policy is kept: see: domus policy history", call->params.index);
+		call_fail(call, REPLY_NOT_FOUND, "%" PRIu64 ": no such policy is kept; see `domus policy history`", call->params.index);
 		return;
 	}
 	version_json(call_result(call), found ? found : &(struct policy_version){ .text = (char *)"" }, true);

@@ -144,7 +144,7 @@ static void late(void *ctx, struct call *call)
 {
 	abandon(ctx, call);
 	call->abandon = NULL;
-	call_fail(call, REPLY_FAILED, "%s: the pool's place does not answer: is its disk there?", call->params.name);
+	call_fail(call, REPLY_FAILED, "%s: the pool's storage does not answer; is it connected?", call->params.name);
 }
 
 static void look_at(struct api *api, struct call *call, const struct pool_conf *conf, storage_list_fn *done)
@@ -166,7 +166,7 @@ static void look(struct api *api, struct call *call, const char *pool, storage_l
 	struct pool_conf conf = { 0 };
 
 	if (!p) {
-		call_fail(call, REPLY_NOT_FOUND, "pool %s: there is none of this name: see 'domus pool list'", pool);
+		call_fail(call, REPLY_NOT_FOUND, "pool %s: there is none of this name; see `domus pool list`", pool);
 		return;
 	}
 	STRCPY(conf.name, p->name);
@@ -262,7 +262,7 @@ static void seen(void *ctx, const struct err *err, const struct volume_info *vol
 	if (err->code) {
 		call_fail(call, reply_code_of_errno(err->code), "volume %s/%s: %s", c.pool, c.name, err->text);
 	} else if (!found) {
-		call_fail(call, REPLY_NOT_FOUND, "volume %s/%s: nothing of that name lies there: see 'domus pool check %s'", c.pool, c.name, c.pool);
+		call_fail(call, REPLY_NOT_FOUND, "volume %s/%s: the pool has nothing of that name; see `domus pool check %s`", c.pool, c.name, c.pool);
 	} else if (!found->label[0] || check_copy(call, &c, &all, found)) {
 		c.node = engine_model(api->engine)->level >= 9 ? api_own_node(api) : 0;
 		c.medium = c.node && !strcmp(c.format, "iso");
@@ -280,7 +280,7 @@ void api_volume_adopt(void *ctx, struct call *call)
 	const struct command c = api_volume_command(ctx, call, CMD_VOLUME_ADOPT);
 
 	if (api_is_arbiter(ctx))
-		call_fail(call, REPLY_REFUSED, "volume %s/%s: this node is an arbiter and sees no storage: ask another one", c.pool, c.name);
+		call_fail(call, REPLY_REFUSED, "volume %s/%s: this node is an arbiter and sees no storage; run it on another node", c.pool, c.name);
 	else
 		look(ctx, call, c.pool, seen);
 }

@@ -31,7 +31,7 @@ void api_resource_migrate(void *ctx, struct call *call)
 	if (call->params.node[0] && !to)
 		return;
 	if (call->params.address[0] && !hosts_is_address(call->params.address)) {
-		call_fail(call, REPLY_BAD_REQUEST, "%s is no IPv4 or IPv6 address",
+		call_fail(call, REPLY_BAD_REQUEST, "%s is not an IPv4 or IPv6 address",
 			  call->params.address);
 		return;
 	}
@@ -82,7 +82,7 @@ static bool check_member(struct api *api, struct call *call)
 	if (s.ledger.quorate && !s.ledger.joining &&
 	    (s.ledger.role == LEDGER_BLANK || s.ledger.role == LEDGER_LEFT))
 		call_fail(call, REPLY_REFUSED,
-			  "%s is no member of a Domus cluster: say there: domus cluster join",
+			  "%s is no member of a Domus cluster; run `domus cluster join` there",
 			  s.node_name);
 	else if (api_is_arbiter(api))
 		call_fail(call, REPLY_REFUSED, "%s is an arbiter, and takes no guests",

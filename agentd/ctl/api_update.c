@@ -106,7 +106,7 @@ void api_update_alarms(const struct model *m, struct jsonw *j)
 
 	if (m->update.state != UPDATE_STOPPED)
 		return;
-	buf_printf(&text, "%s; domus cluster update resumes it, and --cancel ends it",
+	buf_printf(&text, "%s; `domus cluster update` resumes it, and --cancel ends it",
 		   update_words(m).text);
 	jsonw_str(j, buf_cstr(&text));
 }

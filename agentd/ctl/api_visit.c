@@ -68,7 +68,7 @@ void api_guest_send_key(void *ctx, struct call *call)
 
 	if (keys_parse(call->params.keys, &visit.chord) < 0)
 		call_fail(call, REPLY_BAD_REQUEST,
-			  "keys: a name of a key is unknown: see domus(8)");
+			  "keys: a name of a key is unknown; see domus(8)");
 	else
 		begin(ctx, call, &visit);
 }

@@ -112,7 +112,7 @@ void api_pool_create(void *ctx, struct call *call)
 	conf = conf_of(call);
 	if (api_is_arbiter(api)) {
 		call_fail(call, REPLY_REFUSED,
-			  "pool %s: this node is an arbiter and sees no storage: ask another one",
+			  "pool %s: this node is an arbiter and sees no storage; run it on another node",
 			  conf.name);
 		return;
 	}

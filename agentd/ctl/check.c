@@ -39,8 +39,8 @@ static void check_current(const struct check_facts *f, findings *ret)
 {
 	static const struct advice advice = {
 		SEVERITY_ERROR,
-		"this node takes no orders, and what it knows of the cluster may be old",
-		"see 'domus status' here and on the other nodes; then check again"
+		"this node accepts no requests, and its view of the cluster may be outdated",
+		"see `domus status` here and on the other nodes; then check again"
 	};
 
 	if (f->status->why_not[0])
@@ -52,7 +52,7 @@ static void check_corosync(const struct check_facts *f, findings *ret)
 	static const struct advice advice = {
 		SEVERITY_ERROR,
 		"without a ring this node has no part in the cluster, and nothing of it could be checked",
-		"see that corosync runs: systemctl status corosync"
+		"check that corosync runs: systemctl status corosync"
 	};
 
 	if (!f->corosync.known)
@@ -68,7 +68,7 @@ static void check_crypto(const struct check_facts *f, findings *ret)
 {
 	static const struct advice advice = {
 		SEVERITY_WARNING,
-		"any host that can send packets into its network can give orders to all agents, and read "
+		"any host that can send packets into its network can control all agents, and read "
 		"what is in the ledger, passwords of fence devices among it",
 		"corosync-keygen on one node, the key to all; crypto_cipher: aes256 and "
 		"crypto_hash: sha256 in the section totem of corosync.conf on all; restart corosync"
@@ -84,7 +84,7 @@ static void check_links(const struct check_facts *f, findings *ret)
 {
 	static const struct advice advice = {
 		SEVERITY_NOTE,
-		"when that one network or its switch fails, nodes lose each other that are well, "
+		"when that one network or its switch fails, healthy nodes lose each other, "
 		"and their guests are recovered elsewhere after they were fenced",
 		"give each node a second address (ring1_addr) in another network, and write \"link_mode: active\" in the section totem"
 	};
@@ -92,7 +92,7 @@ static void check_links(const struct check_facts *f, findings *ret)
 	static const struct advice mode = {
 		SEVERITY_NOTE,
 		"when the network in use fails, nodes leave the ring for a moment though the other one works, "
-		"and a node that is well may be fenced",
+		"and a healthy node may be fenced",
 		"write \"link_mode: active\" in the section totem of corosync.conf on all nodes, and restart corosync"
 	};
 
@@ -109,7 +109,7 @@ static void check_retransmit(const struct check_facts *f, findings *ret)
 	static const struct advice advice = {
 		SEVERITY_NOTE,
 		"after a network has lost packets the ring can stand still for minutes, and a guard freezes all guests meanwhile",
-		"write \"cancel_token_hold_on_retransmit: yes\" in the section totem of corosync.conf on all nodes, and say corosync-cfgtool -R"
+		"write \"cancel_token_hold_on_retransmit: yes\" in the section totem of corosync.conf on all nodes, and run `corosync-cfgtool -R`"
 	};
 
 	if (f->corosync.known && f->corosync.nodes > 1 && f->corosync.rests_on_retransmit)
@@ -121,16 +121,16 @@ static void check_host(const struct check_facts *f, findings *ret)
 	static const struct advice on_tmpfs = {
 		SEVERITY_ERROR,
 		"a power cut takes this node's ledger, and with it its vote; one that hits the majority takes the cluster's",
-		"give --state-dir a folder on a disk"
+		"give --state-dir a directory on a disk"
 	};
 	static const struct advice clock = {
 		SEVERITY_WARNING,
-		"times in events are wrong, and orders of a node whose clock is far ahead are refused",
+		"times in events are wrong, and requests of a node whose clock is far ahead are refused",
 		"run chrony or another NTP client on all nodes"
 	};
 	static const struct advice kvm = {
 		SEVERITY_WARNING, "guests run ten times slower, by emulation",
-		"enable virtualization in the machine's setup, and load kvm_intel or kvm_amd"
+		"enable virtualization in the host's firmware, and load kvm_intel or kvm_amd"
 	};
 	static const struct advice chosen = {
 		SEVERITY_NOTE, "guests run ten times slower, by emulation",
@@ -140,7 +140,7 @@ static void check_host(const struct check_facts *f, findings *ret)
 	if (!f->host.known)
 		return;
 	if (f->host.state_on_tmpfs)
-		finding_add(ret, &on_tmpfs, "this node", "the state folder %s is in memory only", f->host.state_dir);
+		finding_add(ret, &on_tmpfs, "this node", "the state directory %s is in memory only", f->host.state_dir);
 	if (f->host.clock == HOST_CLOCK_FREE)
 		finding_add(ret, &clock, "this node", "its clock is not synchronised");
 	if (f->host.tcg_chosen)
@@ -156,7 +156,7 @@ static void check_voters(const struct check_facts *f, findings *ret)
 		"add nodes, best two: domus setup prints the line for the next one; and keep exports (domus ledger export)"
 	};
 	static const struct advice two = {
-		SEVERITY_WARNING, "both are needed: when one is lost, the other can order nothing, and recover no guest",
+		SEVERITY_WARNING, "both are needed: when one is lost, the other accepts no requests, and recovers no guest",
 		"add a third node, or an arbiter"
 	};
 	static const struct advice fenced = {
@@ -176,7 +176,7 @@ static void check_joined(const struct check_facts *f, findings *ret)
 {
 	static const struct advice advice = {
 		SEVERITY_NOTE, "they count for corosync's quorum, but neither vote here nor take guests",
-		"start the agent on them and say there: domus cluster join; or remove them from corosync.conf"
+		"start the agent on them and run `domus cluster join` there; or remove them from corosync.conf"
 	};
 
 	if (f->corosync.known && f->voters->n > 0 && f->corosync.nodes > f->voters->n)
@@ -188,19 +188,19 @@ static void check_joined(const struct check_facts *f, findings *ret)
 static void check_fence(const struct check_facts *f, findings *ret)
 {
 	static const struct advice none = {
-		SEVERITY_WARNING, "when it is lost, its guests are not started elsewhere before a person says that it is off",
+		SEVERITY_WARNING, "when it is lost, its guests are not started elsewhere until an operator confirms that it is off",
 		"domus fence set NODE AGENT KEY=VALUE..., or domus guard on; without both: domus node confirm-off NODE each time"
 	};
 	static const struct advice unfenced = {
-		SEVERITY_ERROR, "its guests stay down until it is proven off", "power it off, look that it is, then: domus node confirm-off NODE"
+		SEVERITY_ERROR, "its guests stay down until it is proven off", "power it off, verify that, then run `domus node confirm-off NODE`"
 	};
 	static const struct advice unfit = {
-		SEVERITY_ERROR, "when it is lost, its guests are not started elsewhere before a person says that it is off",
+		SEVERITY_ERROR, "when it is lost, its guests are not started elsewhere until an operator confirms that it is off",
 		"set a device that switches this node's power and can tell its status: domus fence set NODE AGENT KEY=VALUE..."
 	};
 	static const struct advice silent = {
-		SEVERITY_ERROR, "when it is lost and the device still does not answer, its guests stay down until a person says that it is off",
-		"look at its address, password and cable, then: domus fence test NODE"
+		SEVERITY_ERROR, "when it is lost and the device still does not answer, its guests stay down until an operator confirms that it is off",
+		"check its address, password and cable, then run `domus fence test NODE`"
 	};
 	static const struct advice unusable = {
 		SEVERITY_ERROR, "if this node leads when that one is lost, it must leave the fencing to another",
@@ -302,7 +302,7 @@ static void check_pools(const struct check_facts *f, findings *ret)
 	};
 	static const struct advice of_disks = {
 		SEVERITY_ERROR, "guests with disks in it can neither run here nor move here",
-		"see that this node reaches its disks or its server: domus pool check POOL"
+		"check that this node reaches its disks or its server: domus pool check POOL"
 	};
 	char about[2 * MODEL_NAME_MAX];
 

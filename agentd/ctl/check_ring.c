@@ -17,15 +17,14 @@ static const struct advice unfit_name = {
 	"corosync and domus-agentd there"
 };
 static const struct advice no_provider = {
-	SEVERITY_ERROR, "without one no node ever becomes quorate, and nothing is ordered",
+	SEVERITY_ERROR, "without one no node ever becomes quorate, and no request is accepted",
 	"write \"provider: corosync_votequorum\" in the section quorum of corosync.conf on all "
 	"nodes, "
 	"then restart corosync"
 };
 static const struct advice open_ring = { SEVERITY_ERROR,
-					 "any host that can send packets into its network can give "
-					 "orders to all agents, and read what is in "
-					 "the ledger",
+					 "any host that can send packets into its network can "
+					 "control all agents, and read what is in the ledger",
 					 "write \"secauth: on\" there, bring the key of "
 					 "corosync-keygen to all nodes, and restart corosync" };
 static const struct advice leftover = {
@@ -33,7 +32,7 @@ static const struct advice leftover = {
 	"the ledger counts its own votes, so nothing runs twice; but other programs believe "
 	"corosync, "
 	"and after a stop of all nodes the first two may wait for the third",
-	"remove two_node from corosync.conf on all nodes, then say: corosync-cfgtool -R"
+	"remove two_node from corosync.conf on all nodes, then run `corosync-cfgtool -R`"
 };
 static const struct advice refused = {
 	SEVERITY_ERROR,
@@ -141,8 +140,8 @@ static void check_renamed(const struct check_facts *f, findings *ret)
 {
 	static const struct advice advice = {
 		SEVERITY_NOTE, "commands and rules know a node by the name that it joined with",
-		"for the new name: drain the node, 'domus cluster leave', restart domus-agentd, "
-		"'domus cluster join'"
+		"for the new name: drain the node, `domus cluster leave`, restart domus-agentd, "
+		"`domus cluster join`"
 	};
 	const char *name = other_name(&f->corosync, f->status->node_name);
 

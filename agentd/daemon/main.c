@@ -205,7 +205,7 @@ static int open_parts(struct agent *a, struct err *ret_err)
 
 	find_helper("domus-launch", launcher);
 	if (mkdir(a->options.run_dir, 0755) < 0 && errno != EEXIST)
-		return err_set(ret_err, -errno, "%s: the run folder cannot be made", a->options.run_dir);
+		return err_set(ret_err, -errno, "%s: the run directory cannot be made", a->options.run_dir);
 	/* Two agents with one life and one set of guests would undo each other's work, whatever their ledgers. */
 	a->lock_fd = lock_take(a->options.run_dir, "agent.lock", ret_err);
 	if (a->lock_fd < 0)

@@ -33,7 +33,7 @@ static const char help[] =
 	"  --memory-mib N    memory for guests; default: the machine's, less 512 MiB (or a quarter, if that is less)\n"
 	"  --socket SUFFIX   tells this agent's socket from others' in one network namespace\n"
 	"  --debug           log more\n"
-	"  --methods         only list the methods of the local API: see domus-api(7)\n";
+	"  --methods         only list the methods of the local API; see domus-api(7)\n";
 
 /* One a paragraph, for people and for the manual that is made of it. */
 static void list_methods(void)

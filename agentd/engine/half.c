@@ -39,7 +39,7 @@ static void note_no_proof(struct engine *e, const char *why)
 	const char *other = model_node_name(state_model(e->state), h->of.node);
 
 	snprintf(h->why, sizeof(h->why),
-		 "%s is away and not proven off (%.100s): power it off, and say: domus ledger force --verified-off %s", other,
+		 "%s is away and not proven off (%.100s); power it off, and run `domus ledger force --verified-off %s`", other,
 		 why, other);
 	engine_log(e, 3, "%s", h->why);
 	wait_before_next(e, ha_fence_retry_us(++h->failed));

@@ -203,20 +203,19 @@ static void why_not_current(const struct engine *e, const struct ledger_status *
 	else if (!e->loaded)
 		err_set(ret, -EAGAIN, "the ledger is still being read from disk");
 	else if (!e->ledger || e->away[0])
-		err_set(ret, -EAGAIN, "%s on this node: see that it runs", e->away[0] ? e->away : "corosync has no group yet");
+		err_set(ret, -EAGAIN, "%s on this node; check that it runs", e->away[0] ? e->away : "corosync has no group yet");
 	else if (unsafe)
 		err_set(ret, -EAGAIN, "corosync's quorum cannot be trusted: %s", unsafe);
 	else if (s->role == LEDGER_BLANK && s->joining)
 		err_set(ret, -EAGAIN, "this node has asked to be let in, and waits for the cluster to answer: %s", s->why_not_open);
 	else if (s->role == LEDGER_BLANK)
-		err_set(ret, -EAGAIN, "this node belongs to no cluster yet: say 'domus cluster init NAME' on one node, "
-				      "'domus cluster join' on the others");
+		err_set(ret, -EAGAIN, "this node belongs to no cluster yet; run `domus cluster init NAME` on one node, and `domus cluster join` on the others");
 	else if (s->role == LEDGER_FOREIGN)
-		err_set(ret, -EAGAIN, "the other nodes here belong to another cluster: check corosync.conf, or the state folder");
+		err_set(ret, -EAGAIN, "the other nodes here belong to another cluster: check corosync.conf, or the state directory");
 	else if (s->role == LEDGER_LEFT)
-		err_set(ret, -EAGAIN, "this node has left the cluster: say 'domus cluster join' on it to let it in again");
+		err_set(ret, -EAGAIN, "this node has left the cluster; run `domus cluster join` on it to rejoin");
 	else if (s->role == LEDGER_LEARNER)
-		err_set(ret, -EAGAIN, "this node has no vote (its store is new, or was set back): say 'domus cluster join' on it");
+		err_set(ret, -EAGAIN, "this node has no vote (its store is new, or was set back); run `domus cluster join` on it");
 	else if (s->differs)
 		err_set(ret, -EAGAIN, "this node's state is not that of the majority: it takes theirs");
 	else if (!s->open)

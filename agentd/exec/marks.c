@@ -61,10 +61,11 @@ static void complain(struct marking *m, const struct pool *p, const struct stora
 	STRCPY(m->told, found->identity);
 	STRCPY(c.name, p->name);
 	if (found->where[0])
-		buf_printf(&text,
-			   "on %s: its folder is also that of another pool, or of another cluster. "
-			   "If it is not, remove this file: %s",
-			   node, found->where);
+		buf_printf(
+			&text,
+			"on %s: its directory is also that of another pool, or of another cluster. "
+			"If it is not, remove this file: %s",
+			node, found->where);
 	else
 		buf_printf(&text,
 			   "on %s: %s is another volume group than the one that it was made of",

@@ -144,10 +144,11 @@ static int check_mark(const struct model *m, const struct id *cluster, const str
 		return err_set(ret_err, -EEXIST, "%s is pool %s already, which knew it as %s",
 			       conf->path, p->name, p->path);
 	if (p)
-		return err_set(ret_err, -EEXIST,
-			       "%s says that pool %s is there: a pool needs a folder of its own, "
-			       "not in that of another one, nor around it",
-			       mark->where, p->name);
+		return err_set(
+			ret_err, -EEXIST,
+			"%s says that pool %s is there: a pool needs a directory of its own, "
+			"not in that of another one, nor around it",
+			mark->where, p->name);
 	if (!mark->where[0] || index_in(cluster, mark->identity))
 		return 0;
 	return err_set(ret_err, -EEXIST,

@@ -28,8 +28,8 @@ static void listed(void *job, const struct err *err, const struct volume_info *f
 	for (size_t i = 0; v && i < n; i++)
 		if (!strcmp(found[i].name, v->name))
 			job_fail(j,
-				 SAY("its folder of pool ", v->pool, " holds another file called ",
-				     v->name, ": move that away"));
+				 SAY("its directory of pool ", v->pool,
+				     " holds another file called ", v->name, ": move that away"));
 	j->spare = SPARE_FREE;
 	job_called(j, err);
 }

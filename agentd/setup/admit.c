@@ -49,7 +49,7 @@ static int answer_look(struct visit *v, struct err *ret_err)
 
 	if (!look_is_current(status))
 		return err_set(ret_err, -EAGAIN,
-			       "%s cannot reach its cluster's majority: see there: domus status",
+			       "%s cannot reach its cluster's majority; see `domus status` there",
 			       g_get_host_name());
 	v->answer = json_pack("{s:s, s:i, s:o, s:s}", "cluster", text_at(status, "cluster"),
 			      "voters", (int)json_array_size(json_object_get(status, "voters")),
@@ -125,7 +125,7 @@ static int answer_enter(struct visit *v, struct err *ret_err)
 		return ret_err->code;
 	if (!g_str_equal(text_at(v->question, "conf"), file_base64(CONF_PATH)))
 		return err_set(ret_err, -EAGAIN,
-			       "the ring has changed meanwhile: say the same again");
+			       "the ring has changed meanwhile; run the command again");
 	if (answer_may(v, ret_err) < 0)
 		return ret_err->code;
 	if (ring_change(&v->conf, &v->change, ret_err) < 0) {

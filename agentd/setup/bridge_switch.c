@@ -95,6 +95,6 @@ int bridge_switch(const struct bridge *b, const struct phase *p, bool asks, stru
 		return 0;
 	fputs(system_read(LOG), stdout);
 	return err_set(ret_err, -EIO,
-		       "%s, so it was taken back; --bridge-on none goes on without one",
+		       "%s, so it was rolled back; --bridge-on none continues without one",
 		       fault ?: "the bridge was confirmed too late");
 }

@@ -237,7 +237,7 @@ static int check_beside(const struct conf_node *node, const struct conf_node *ot
 	if (g_str_equal(node->name, other->name))
 		return err_set(ret_err, -EEXIST,
 			       "the ring has another host named %s: rename this one (hostnamectl "
-			       "hostname NAME), or say on a member: domus setup --forget %s",
+			       "hostname NAME), or run `domus setup --forget %s` on a member",
 			       node->name, node->name);
 	if (node->id == other->id)
 		return err_set(ret_err, -EEXIST, "%s has the id %u already", other->name,

@@ -100,7 +100,7 @@ static int check_conf(struct setup *s, struct err *ret_err)
 	if (!ring_self() && system_run(WORDS("corosync", "-t"), true, NULL) < 0)
 		return err_set(ret_err, -EPERM,
 			       "corosync does not accept " CONF_PATH
-			       " (see: corosync -t): mend it, or move it away");
+			       " (see: corosync -t); fix it, or move it away");
 	return 0;
 }
 

@@ -61,7 +61,7 @@ static int agree(const struct setup *s, struct err *ret_err)
 		return 0;
 	if (!isatty(STDIN_FILENO))
 		return err_set(ret_err, -EINVAL,
-			       "nothing was changed: without a terminal, say --yes");
+			       "nothing was changed: without a terminal, add --yes");
 	fputs("Do this? Type yes: ", stdout);
 	fflush(stdout);
 	if (fgets(line, sizeof(line), stdin) && matches(SYSTEM_YES, line))
@@ -85,7 +85,7 @@ static int follow(struct setup *s, struct err *ret_err)
 			continue;
 		phase_back(&s->phases[i], s);
 		if (i == PHASE_CLUSTER)
-			puts("The steps before stay. The same command goes on from here.");
+			puts("The earlier steps stay. Run the same command again to continue.");
 		return ret_err->code;
 	}
 	return 0;

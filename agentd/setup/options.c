@@ -18,7 +18,7 @@ static const struct option_info {
 	[OPTION_LEAVE] = { "--leave", NULL, "", LEAVE,
 			   "empty this host, and take it out of cluster and ring" },
 	[OPTION_FORGET] = { "--forget", "NODE", CONF_NAME, FORGET,
-			    "take a host out that is gone for good" },
+			    "take a host out that is permanently gone" },
 	[OPTION_NAME] = { "--name", "NAME", CONF_NAME, HOST,
 			  "of a new cluster: letters, digits, '.', '-' and '_'" },
 	[OPTION_ADDRESS] = { "--address", "IP[,IP]", "[0-9a-f.:]+(,[0-9a-f.:]+){0,7}", HOST | JOIN,
@@ -29,9 +29,10 @@ static const struct option_info {
 				  "corosync's token of a new ring, 300 to 10000; default: the "
 				  "profile's" },
 	[OPTION_BRIDGE_ON] = { "--bridge-on", "NIC", NET_NAME, HOST | JOIN,
-			       "the card, bond or VLAN of the guests' bridge, or none" },
+			       "the NIC, bond or VLAN of the guests' bridge, or none" },
 	[OPTION_POOL] = { "--pool", "PLACE", "none|/[^\\x00-\\x1f]{0,200}|" SETUP_EXPORT, HOST,
-			  "a shared /FOLDER, an NFS SERVER:/EXPORT, an empty /dev/DISK, or none" },
+			  "a shared /DIRECTORY, an NFS SERVER:/EXPORT, an empty /dev/DISK, or "
+			  "none" },
 	[OPTION_GUARD] = { "--guard", "MODE", "on|soft|off", HOST,
 			   "fail over by watchdogs: on, soft (softdog too) or off" },
 	[OPTION_ARBITER] = { "--arbiter", NULL, "", JOIN, "join to vote, and to run no guests" },
@@ -39,10 +40,10 @@ static const struct option_info {
 			    "how long the next host's token lasts, 0 to 1800; default: 1800" },
 	[OPTION_FORCE] = { "--force", NULL, "", LEAVE | FORGET,
 			   "also if the host has a volume's only copy, or has no majority" },
-	[OPTION_YES] = { "--yes", NULL, "", ALL, "do not ask" },
-	[OPTION_DRY_RUN] = { "--dry-run", NULL, "", ALL, "only say what would be done" },
-	[OPTION_JSON] = { "--json", NULL, "", ALL, "the answer as JSON, for programs" },
-	[OPTION_HELP] = { "--help", NULL, "", ALL, "this help" },
+	[OPTION_YES] = { "--yes", NULL, "", ALL, "do not ask for confirmation" },
+	[OPTION_DRY_RUN] = { "--dry-run", NULL, "", ALL, "only show what would be done" },
+	[OPTION_JSON] = { "--json", NULL, "", ALL, "print the result as JSON" },
+	[OPTION_HELP] = { "--help", NULL, "", ALL, "show this help" },
 };
 
 void options_help(void)
@@ -61,18 +62,19 @@ static int find_option(const char *word, struct err *ret_err)
 	struct meant meant = meant_begin(name, strlen(name));
 
 	for (int o = 0; o < OPTION_MAX; o++) {
-		if (g_str_equal(table[o].name, name))
+		if (g_str_equal(table[o].name, name) ||
+		    (o == OPTION_HELP && g_str_equal(name, "-h")))
 			return o;
 		meant_try(&meant, table[o].name);
 	}
 	if (!*name) /* it may be a token, and is not repeated */
 		return err_set(ret_err, -EINVAL,
 			       "it takes options only, which begin with two plain hyphens, and a "
-			       "token has no spaces: see: domus setup --help");
+			       "token has no spaces; see `domus setup --help`");
 	if (meant.best)
 		return err_set(ret_err, -EINVAL, "unknown option \"%s\": did you mean %s?", name,
 			       meant.best);
-	return err_set(ret_err, -EINVAL, "unknown option \"%s\": see: domus setup --help", name);
+	return err_set(ret_err, -EINVAL, "unknown option \"%s\"; see `domus setup --help`", name);
 }
 
 static int take_value(struct setup *s, int option, char *value, struct err *ret_err)
@@ -103,8 +105,8 @@ static int check_job(const struct setup *s, struct err *ret_err)
 		if (!s->options[o] || table[o].jobs & (job ? job->jobs : HOST))
 			continue;
 		if (job)
-			return err_set(ret_err, -EINVAL, "%s does not go with %s", table[o].name,
-				       job->name);
+			return err_set(ret_err, -EINVAL, "%s cannot be combined with %s",
+				       table[o].name, job->name);
 		return err_set(ret_err, -EINVAL, "%s needs %s", table[o].name,
 			       table[o].jobs == JOIN ? "--join" : "--leave");
 	}

@@ -88,7 +88,7 @@ static int plan_with_tool(struct setup *s, const char **ret_tool, struct err *re
 	if (is_bridge(&b->port))
 		return err_set(ret_err, -ENOTSUP, "this host's bridge is called %s", b->port.name);
 	if (system_has(fmt("/sys/class/net/%s/wireless", b->port.name)))
-		return err_set(ret_err, -ENOTSUP, "a wireless card cannot carry guests");
+		return err_set(ret_err, -ENOTSUP, "a wireless NIC cannot carry guests");
 	if ((*b->port.address || b->stacked) && ring_forbids(s))
 		return err_set(ret_err, -ENOTSUP, "the move could cut this host off its ring%s",
 			       ring_forbids(s));
@@ -112,14 +112,14 @@ static const char *advise(const struct bridge *b, const char *why)
 		return fmt("rename it to %s, as on the other hosts", name);
 	if (strstr(why, "netplan"))
 		return fmt("in /etc/netplan, write \"bridges: {%s: {interfaces: [%s], macaddress: "
-			   "%s}}\",\n    move the addresses and routes of %s there, and say: "
+			   "%s}}\",\n    move the addresses and routes of %s there, and run: "
 			   "netplan try",
 			   name, port, b->port.mac, port);
 	if (system_has("/run/NetworkManager"))
 		return fmt("nmcli connection add type bridge con-name %s ifname %s stp no "
 			   "bridge.mac-address %s\n    nmcli connection add type ethernet con-name "
 			   "%s-port ifname %s master %s\n    give %s the ipv4 and ipv6 settings of "
-			   "%s, and say: nmcli connection up %s-port",
+			   "%s, and run: nmcli connection up %s-port",
 			   name, name, b->port.mac, name, port, name, name, port, name);
 	return fmt("make it with %s as its port, without STP, with the MAC address %s,\n    and "
 		   "move the addresses and routes of %s to it",
@@ -168,11 +168,11 @@ static int plan_on_port(struct setup *s, const struct nic *port, struct err *ret
 			       "that network with --bridge-on",
 			       s->wishes.port);
 	if (*port->master)
-		return err_set(ret_err, -EINVAL, "%s is a part of %s: say --bridge-on %s",
+		return err_set(ret_err, -EINVAL, "%s is a part of %s; use --bridge-on %s",
 			       port->name, port->master, port->master);
 	if (system_has(fmt("/sys/class/net/%s", s->wishes.bridge)))
-		return err_set(ret_err, -EEXIST, "%s is there already, without %s",
-			       s->wishes.bridge, port->name);
+		return err_set(ret_err, -EEXIST, "%s already exists, without %s", s->wishes.bridge,
+			       port->name);
 	plan_new_bridge(s, port);
 	wish_port(s, port);
 	return 0;
@@ -193,7 +193,7 @@ int plan_bridge(struct setup *s, struct err *ret_err)
 	}
 	if (option && !port)
 		return err_set(ret_err, -EINVAL,
-			       "--bridge-on: this host has no card, bond or VLAN named %s", option);
+			       "--bridge-on: this host has no NIC, bond or VLAN named %s", option);
 	if (bridge) {
 		s->wishes.bridge = bridge->name;
 		wish_port(s, bridge);

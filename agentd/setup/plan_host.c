@@ -15,8 +15,8 @@ int plan_addresses(struct setup *s, struct conf_node *ret, struct err *ret_err)
 
 	for (int i = 0; given[i]; i++) {
 		if (!g_hostname_is_ip_address(given[i]) || matches("|lo", net_owner(given[i])))
-			return err_set(ret_err, -EINVAL,
-				       "--address: no network card of this host has %s", given[i]);
+			return err_set(ret_err, -EINVAL, "--address: no NIC of this host has %s",
+				       given[i]);
 		if (g_strv_contains((const char *const *)given + i + 1, given[i]))
 			return err_set(ret_err, -EINVAL, "--address: %s is named twice", given[i]);
 		ret->links[i] = g_intern_string(given[i]);
@@ -233,7 +233,7 @@ static int check_unchanged(struct setup *s, struct err *ret_err)
 	if (name && s->is_member && !g_str_equal(name, s->cluster))
 		return err_set(ret_err, -EEXIST,
 			       "this host is a member of cluster %s, which cannot be renamed; to "
-			       "begin anew: domus setup --leave",
+			       "start over: domus setup --leave",
 			       s->cluster);
 	if (s->options[OPTION_ADDRESS] && plan_addresses(s, &given, ret_err) < 0)
 		return ret_err->code;
@@ -242,7 +242,7 @@ static int check_unchanged(struct setup *s, struct err *ret_err)
 		return err_set(ret_err, -EEXIST,
 			       "the ring exists, and setup changes neither its addresses nor its "
 			       "timeout: use --timing, edit " CONF_PATH
-			       ", or begin anew with --leave");
+			       ", or start over with --leave");
 	return 0;
 }
 

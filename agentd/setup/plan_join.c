@@ -182,7 +182,7 @@ static int plan_within_ring(struct setup *s, struct err *ret_err)
 		return err_set(ret_err, -EEXIST,
 			       "this host has another ring, which setup does not replace: %s",
 			       strstr(s->conf.text, CONF_MARK)
-				       ? "say first: domus setup --leave"
+				       ? "run `domus setup --leave` first"
 				       : "if nothing uses it, move " CONF_PATH " away");
 	if (s->options[OPTION_ADDRESS])
 		return err_set(ret_err, -EINVAL,
@@ -242,7 +242,7 @@ int plan_join(struct setup *s, struct err *ret_err)
 		return err_set(ret_err, -EEXIST, "%s is a member of %s cluster already: %s",
 			       s->node, knows_inviter(s) ? "that" : "another",
 			       knows_inviter(s) ? "paste the line on the next host"
-						: "say first: domus setup --leave");
+						: "run `domus setup --leave` first");
 	channel = channel_connect(&s->token, ret_err);
 	/* An earlier run has used the token up, and has come as far as the ring. */
 	if (!channel && knows_inviter(s) && matches("member|arbiter", s->wishes.role))

@@ -26,7 +26,7 @@ static int lock_ring(struct setup *s, struct err *ret_err)
 		return ret_err->code;
 	if (!g_str_equal(system_read(CONF_PATH), s->conf.text))
 		return err_set(ret_err, -EAGAIN,
-			       "the ring has changed meanwhile: say the same again");
+			       "the ring has changed meanwhile; run the command again");
 	return 0;
 }
 
@@ -109,8 +109,8 @@ static int plan_cluster_exit(struct setup *s, steps *list, struct err *ret_err)
 			       "this host is still in a ring with others, which count on its vote");
 	if (s->voters == 1 || !current || !s->is_member) {
 		steps_call(list, check_no_guests,
-			   current ? "see that no guest runs: the cluster ends with this host"
-				   : "see that no guest runs here");
+			   current ? "check that no guest runs: the cluster ends with this host"
+				   : "check that no guest runs here");
 		return check_no_guests(s, ret_err);
 	}
 	if (!json_is_true(
@@ -157,7 +157,7 @@ int plan_leave(struct setup *s, struct err *ret_err)
 	if (neighbour && ring_check_complete(&s->conf, 0, ret_err) < 0)
 		return ret_err->code;
 	if (neighbour)
-		steps_call(list, lock_ring, "see that no other host joins or leaves");
+		steps_call(list, lock_ring, "check that no other host joins or leaves");
 	steps_call(list, end_invitation, "end this host's token");
 	if (plan_cluster_exit(s, list, ret_err) < 0)
 		return ret_err->code;
@@ -166,7 +166,7 @@ int plan_leave(struct setup *s, struct err *ret_err)
 		s->change.reloader = neighbour;
 		steps_call(list, remove_entry, "take this host out of every corosync.conf");
 	} else if (ring_goes && s->conf.n_nodes > 1) {
-		report_left(s, fmt("other hosts may still list this one\n    say on a member: "
+		report_left(s, fmt("other hosts may still list this one\n    run on a member: "
 				   "domus setup --forget %s",
 				   s->node));
 	}
@@ -186,18 +186,18 @@ int plan_forget(struct setup *s, struct err *ret_err)
 
 	/* A minority that shortened its list would call itself quorate. */
 	if (!s->is_member || !look_is_current(s->status))
-		return err_set(ret_err, -EAGAIN, "say that on a member that reaches the majority");
+		return err_set(ret_err, -EAGAIN, "run that on a member that has quorum");
 	if (!node)
 		return err_set(ret_err, -ENOENT, CONF_PATH " has no node named %s", name);
 	if (ring_has(node->id))
 		return err_set(
 			ret_err, -EBUSY,
-			"%s is in the ring: say domus setup --leave there, or stop its corosync",
+			"%s is in the ring; run `domus setup --leave` there, or stop its corosync",
 			name);
 	if (ring_check_ours(&s->conf, ret_err) < 0)
 		return ret_err->code;
 	s->change = conf_removal(&s->conf, node);
-	steps_call(list, lock_ring, "see that no other host joins or leaves");
+	steps_call(list, lock_ring, "check that no other host joins or leaves");
 	if (find_in(s->status, "nodes", "name", name)) {
 		if (s->options[OPTION_FORCE])
 			steps_run(list, "domus", "node", "remove", name, "--yes", "--force");

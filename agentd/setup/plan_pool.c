@@ -130,7 +130,7 @@ static int plan_group(struct setup *s, const char *disk, struct err *ret_err)
 	struct stat st;
 
 	if (stat(disk, &st) < 0 || !S_ISBLK(st.st_mode))
-		return err_set(ret_err, -EINVAL, "--pool: %s is no disk", disk);
+		return err_set(ret_err, -EINVAL, "--pool: %s is not a disk", disk);
 	if (!g_str_equal(group, GROUP) && !is_empty(disk))
 		return err_set(ret_err, -EEXIST,
 			       "%s is not empty, and setup erases nothing: see: wipefs %s", disk,
@@ -173,7 +173,7 @@ static int plan_place(struct setup *s, const char *place, bool exists, struct er
 		return plan_mount(s, ret_err);
 	}
 	if (system_has(place) && !g_file_test(place, G_FILE_TEST_IS_DIR))
-		return err_set(ret_err, -EINVAL, "--pool: %s is no folder", place);
+		return err_set(ret_err, -EINVAL, "--pool: %s is not a directory", place);
 	if (!system_has(place))
 		steps_run(&s->phases[PHASE_STORAGE].forth, "mkdir", "-p", place);
 	wish_mount_of(s, place);
@@ -198,8 +198,8 @@ static int plan_chosen(struct setup *s, const char *place, const char *present, 
 	if (*present &&
 	    !g_str_equal(present, g_str_has_prefix(place, "/dev/") ? GROUP : folder_of(place)))
 		return err_set(ret_err, -EEXIST,
-			       "the pool default is in %s already: say domus pool delete default "
-			       "first, or add another with domus pool create",
+			       "the pool default is in %s already; run `domus pool delete default` "
+			       "first, or add another with `domus pool create`",
 			       present);
 	return plan_place(s, place, *present, ret_err);
 }
@@ -214,7 +214,7 @@ int plan_pool(struct setup *s, struct err *ret_err)
 
 	look_at_disks(s);
 	if (!*text_at(s->facts, "storage"))
-		report_add(s->facts, "storage", "no shared folder, no empty disk");
+		report_add(s->facts, "storage", "no shared directory, no empty disk");
 	if (place && !g_str_equal(place, "none"))
 		return plan_chosen(s, place, default_path(pools), ret_err);
 	if (founds || (pools && !json_array_size(pools))) {

@@ -123,9 +123,10 @@ void report_check(struct setup *s)
 					   ? ", and the third switches the guard on"
 					   : ""));
 	if (pools && !json_array_size(pools))
-		report_left(s, "guests need a pool that all hosts reach\n    domus setup --pool "
-			       "SERVER:/EXPORT, /FOLDER or /dev/DISK; without shared storage: man "
-			       "domus-copies");
+		report_left(s,
+			    "guests need a pool that all hosts reach\n    domus setup --pool "
+			    "SERVER:/EXPORT, /DIRECTORY or /dev/DISK; without shared storage: man "
+			    "domus-copies");
 	report_watchdogs(s);
 	if (!check)
 		report_left(s, "the agent did not answer: domus check");

@@ -92,7 +92,7 @@ int ring_check_complete(const struct conf *c, unsigned except, struct err *ret_e
 		return 0;
 	return err_set(ret_err, -EAGAIN,
 		       "%s is not in the ring, and would miss the change: start it, or if it is "
-		       "gone for good, say on a member: domus setup --forget %s",
+		       "permanently gone, run `domus setup --forget %s` on a member",
 		       away->name, away->name);
 }
 

@@ -93,7 +93,7 @@ void phase_back(const struct phase *p, struct setup *s)
 	struct err err;
 
 	if (p->back.n)
-		puts("Taking that back:");
+		puts("Rolling back:");
 	vec_each(step, &p->back)
 		if (take_step(step, s, &err) < 0 && !step->may_fail)
 			printf("%s\n", err.text);

@@ -143,8 +143,7 @@ static int judge(const char *path, int32_t application, int32_t version, struct 
 {
 	if (application != SCHEMA_APPLICATION_ID)
 		return err_set(ret_err, -EMEDIUMTYPE,
-			       "%s is another program's database: it was left untouched; move it "
-			       "away, or give Domus another state folder, then restart the agent",
+			       "%s is another program's database: it was left untouched; move it away, or give Domus another state directory, then restart the agent",
 			       path);
 	if (version > schema_version())
 		return err_set(ret_err, -EPROTO,

@@ -370,9 +370,9 @@ static void disk_free(struct disk_store *s)
 static int open_parts(struct disk_store *s, const char *dir, struct loop *loop, struct err *ret_err)
 {
 	if (STRCPY(s->dir, dir) < 0)
-		return err_set(ret_err, -ENAMETOOLONG, "the state folder's path is too long");
+		return err_set(ret_err, -ENAMETOOLONG, "the state directory's path is too long");
 	if (mkdir(s->dir, 0700) < 0 && errno != EEXIST)
-		return err_set(ret_err, -errno, "state folder %s: cannot be made: %s", s->dir,
+		return err_set(ret_err, -errno, "state directory %s: cannot be made: %s", s->dir,
 			       strerror(errno));
 	s->lock_fd = lock_take(s->dir, "lock", ret_err);
 	if (s->lock_fd < 0)

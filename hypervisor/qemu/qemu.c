@@ -437,7 +437,7 @@ static void find_accel(struct qemu *q)
 static int make_dir(const char *path, struct err *ret_err)
 {
 	if (mkdir(path, 0700) < 0 && errno != EEXIST)
-		return err_set(ret_err, -errno, "cannot make the folder %s: %s", path,
+		return err_set(ret_err, -errno, "cannot make the directory %s: %s", path,
 			       strerror(errno));
 	return 0;
 }

@@ -32,7 +32,7 @@ int qemu_consoles_make(struct qemu *q, const char *group, struct err *ret_err)
 {
 	q->console_gid = group_id(group);
 	if (mkdir(q->console_dir, 0700) < 0 && errno != EEXIST)
-		return err_set(ret_err, -errno, "cannot make the folder %s: %s", q->console_dir,
+		return err_set(ret_err, -errno, "cannot make the directory %s: %s", q->console_dir,
 			       strerror(errno));
 	if (q->console_gid != NO_GROUP && chown(q->console_dir, (uid_t)-1, q->console_gid) < 0)
 		q->console_gid = NO_GROUP;

@@ -30,9 +30,10 @@ static int path_of(const struct domain_args *args, const struct spec_disk *drive
 			continue;
 		*ret = args->disk_paths[i];
 		if (**ret != '/' || (args->disk_formats && strcmp(args->disk_formats[i], "raw")))
-			return err_set(ret_err, -EINVAL,
-				       "%s/%s has to be a raw volume in a folder or a volume group",
-				       drive->pool, drive->volume);
+			return err_set(
+				ret_err, -EINVAL,
+				"%s/%s has to be a raw volume in a directory or a volume group",
+				drive->pool, drive->volume);
 	}
 	return 0;
 }

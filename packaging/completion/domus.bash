@@ -19,7 +19,7 @@ _domus_argument() {
 	*GUEST*) _domus_names guest ;;&
 	NODE | NODES | OLD | *'|NODE') _domus_names node ;;&
 	TEMPLATE*) _domus_names template ;;&
-	FOLDER) compgen -d -- "$2" ;;&
+	DIRECTORY) compgen -d -- "$2" ;;&
 	POOL) _domus_names pool ;;&
 	add'|'*) echo "${1//|/ }" ;;&
 	insert) echo insert eject ;;&
@@ -46,7 +46,7 @@ _domus() {
 
 	help=$(domus "$noun" --help 2>/dev/null)
 	if ((COMP_CWORD == 1)); then
-		words="$(domus help | awk '/^  [a-z]/ { print $1 }') help"
+		words="$(domus help all | awk '/^  [a-z]/ { print $1 }') help"
 	elif [[ $help != usage:* ]] && ((COMP_CWORD == 2)); then
 		words=$(awk -v noun="$noun" '$1 == noun && $2 ~ /^[a-z]/ { print $2 }' <<<"$help")
 	else

@@ -29,7 +29,7 @@ write_out() {
 # call's alone. Another one that makes the same fails, and one of an agent that has died: it loses its file.
 export_image() {
 	case $file in *.raw | *.qcow2)
-		[ ! -e "${file%/*}/.domus-pool" ] || { echo "${file%/*} is a pool's folder: such a file would be a volume there" >&2; exit 1; } ;;
+		[ ! -e "${file%/*}/.domus-pool" ] || { echo "${file%/*} is a pool's directory; such a file would be a volume there" >&2; exit 1; } ;;
 	esac
 	[ ! -e "$file" ] || { echo "$file: already exists" >&2; exit 40; }
 	rm -f -- "$file.domus-part."*

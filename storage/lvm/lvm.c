@@ -500,7 +500,7 @@ static int pool_open(void *shared, const struct pool_conf *conf, const struct st
 
 	if (!group_ok(conf->path))
 		return err_set(ret_err, -EINVAL,
-			       "pool %s: the name of a volume group is wanted, as vgs shows it",
+			       "pool %s: the name of a volume group is expected, as vgs shows it",
 			       conf->name);
 	l = mem_new(struct lvm);
 	l->site = site;

@@ -122,7 +122,7 @@ static int chain_begin(struct lvm_job *j, struct err *ret_err)
 		return 0;
 	if (j->chain.n == CHAIN_MAX)
 		return err_set(ret_err, -ELOOP,
-			       "it is a thin copy of a thin copy, and so on: too many to follow");
+			       "it is a linked clone of a linked clone, and so on: too many to follow");
 	STRCPY(base.name, name);
 	vec_push(&j->chain, base);
 	j->on = &j->chain.v[j->chain.n - 1];
@@ -136,7 +136,7 @@ static int chain_ended(struct lvm_job *j, const struct child_end *end, struct er
 	if (r < 0)
 		return r;
 	return j->on->there ? 1
-			    : err_set(ret_err, -EIO, "it is a thin copy of %s, which is not there",
+			    : err_set(ret_err, -EIO, "it is a linked clone of %s, which is not there",
 				      j->on->name);
 }
 

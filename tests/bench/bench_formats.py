@@ -95,7 +95,7 @@ def guest_facts(ours: dict, domain: ElementTree.Element) -> Iterator[Fact]:
     yield "most processors", ours.get("vcpus_max", vcpus), int(domain.findtext("vcpu")), "vcpus_max"
     yield "UEFI", ours.get("firmware") == "uefi", uefi, "firmware=|bios="
     for key in ("kernel", "initrd", "cmdline"):
-        yield key, ours.get(key), domain.findtext(f"os/{key}"), f"({key}|extra|root).* left out"
+        yield key, ours.get(key), domain.findtext(f"os/{key}"), f"({key}|extra|root).* left out|needs a boot loader"
 
 
 def disk_facts(result: dict, domain: ElementTree.Element) -> Iterator[Fact]:
@@ -109,7 +109,7 @@ def disk_facts(result: dict, domain: ElementTree.Element) -> Iterator[Fact]:
         if source:
             left.remove(source)
             ours = result["definition"]["disks"][source["index"]]
-            yield "bus", ours.get("bus", "virtio"), attribute(disk, "target", "bus"), "becomes a \\w+ disk|instead of|bus="
+            yield "bus", ours.get("bus", "virtio"), attribute(disk, "target", "bus"), "becomes an? \\w+ disk|instead of|bus="
             yield "readonly", ours.get("readonly", False), disk.find("readonly") is not None, "access="
             yield "format", source.get("format", "raw"), attribute(disk, "driver", "type"), "^$"
     for key, kinds in (("disks", ("disk", "lun")), ("cdroms", ("cdrom",))):
@@ -121,9 +121,9 @@ def nic_facts(nics: list[dict], domain: ElementTree.Element) -> Iterator[Fact]:
     yield "cards", len(nics), len(cards), "at most . nics"
     for ours, card in zip(nics, cards):
         model = attribute(card, "model", "type")
-        yield "MAC", ours.get("mac", "").lower(), attribute(card, "mac", "address"), '"mac"'
-        yield "bridge", ours["bridge"], attribute(card, "source", "bridge"), "gets the bridge"
-        yield "model", ours.get("model", "virtio"), SAME_MODEL.get(model, model), "model|virtualDev"
+        yield "MAC", ours.get("mac", "").lower(), attribute(card, "mac", "address"), "new MAC address"
+        yield "bridge", ours["bridge"], attribute(card, "source", "bridge"), "gets bridge"
+        yield "model", ours.get("model", "virtio"), SAME_MODEL.get(model, model), "the NIC is .* instead of"
         yield "VLAN", str(ours.get("vlan")), attribute(card, "vlan/tag", "id"), "vlan|trunk"
 
 
@@ -142,7 +142,7 @@ def covered_lines(text: str, notes: list[dict]) -> set[int]:
 
     def end(tag: str) -> None:
         start = starts.pop()
-        whole = rf"(\S+ )?{tag.split(':')[-1]}( \(.*\))?( is left out)?|the device is left out.*"
+        whole = rf"(\S+ )?{tag.split(':')[-1]}( \(.*\))?( is left out.*)?|the device is left out.*"
         if any(note["line"] == start and re.fullmatch(whole, note["text"]) for note in notes):
             lines.update(range(start, parser.CurrentLineNumber + 1))
 

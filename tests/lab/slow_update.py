@@ -69,7 +69,7 @@ def test_one_node(make_lab: Callable[..., Lab]) -> None:
     n1, = hosts(cluster, "reboot linux-image\n")
     cluster.run("web1")
     expect(n1.update(), REFUSED, "web1 cannot leave n1")
-    expect(n1.update("--reboot", "never"), 0, "needed, left to you")
+    expect(n1.update("--reboot", "never"), 0, "needed; do it yourself")
     cluster.ask("guest", "destroy", "web1")
     n1.update("--reboot", "always", "--no-wait")
     n1.reboot()

@@ -59,7 +59,7 @@ def test_the_leader_is_lost(cluster: Cluster) -> None:
     inbox, lost = Inbox(cluster, "pager"), cluster.leader()
     other = cluster.others(lost)[0].name
     cluster.ask("alert", "set", "pager", str(inbox.program), "key=a $b")
-    assert health(other) == (0, "DOMUS OK - all is as wanted | nodes_online=3 guests_running=0 problems=0\n")
+    assert health(other) == (0, "DOMUS OK - all is well | nodes_online=3 guests_running=0 problems=0\n")
     assert cluster.ask("status", "--exit-code")["health"] == {"grade": "OK", "problems": []}
     cluster.lab.isolate(lost)
     assert inbox.wait("node-lost")["params"] == {"key": "a $b"}

@@ -347,12 +347,12 @@ def test_a_mistyped_pool(cluster: Cluster) -> None:
     """A folder that is not there is refused; when one goes later, its volumes and the pool can be deleted."""
     folder = cluster.lab.folder / "srv"
     refused = refusal(lambda: cluster.ask("pool", "create", "typo", "/srv/typo"))
-    assert (refused.status, "the folder is not there: create it" in refused.text) == (REFUSED, True)
+    assert (refused.status, "the directory is not there: create it" in refused.text) == (REFUSED, True)
     (folder / "typo").mkdir()
     cluster.ask("pool", "create", "typo", "/srv/typo")
     wait_for((folder / "typo/.domus-pool").exists, 10, "its folder is not marked", 0.05)
     (folder / "typo").rename(folder / "typo-gone")      # in one step: other nodes may be writing their marks
-    assert "the folder is not there" in refusal(lambda: cluster.ask("volume", "create", "typo/v", "64K")).text
+    assert "the directory is not there" in refusal(lambda: cluster.ask("volume", "create", "typo/v", "64K")).text
     full = refusal(lambda: cluster.ask("pool", "delete", "typo"))
     assert (full.status, "volume typo/v is in it" in full.text) == (REFUSED, True)
     cluster.ask("volume", "delete", "typo/v")
@@ -407,7 +407,7 @@ def test_corosync_restarts_on_a_node_without_guests(cluster: Cluster, how: str) 
     if how != "at once":
         cluster.wait_event("n3: lost", mark)
         refused = refusal(lambda: domus(node, "guest", "stop", "web1"))
-        assert (refused.status, "see that it runs" in refused.text) == (NOT_QUORATE, True)
+        assert (refused.status, "check that it runs" in refused.text) == (NOT_QUORATE, True)
     node.corosync("start")
     wait_for(lambda: cluster.status(node).get("current"), 20, "n3 does not come back")
     cluster.settle()
@@ -634,7 +634,7 @@ def test_an_order_is_not_waited_for_without_the_majority(cluster: Cluster) -> No
     os.kill(agent, signal.SIGCONT)
     said, errors = waiting.communicate(timeout=60)
     assert (waiting.returncode, said) == (UNKNOWN, "")
-    assert [any(words in line for words in ("not current: ", "outcome not known: this node has lost the majority"))
+    assert [any(words in line for words in ("not current: ", "outcome not known, since this node has lost quorum"))
             for line in errors.splitlines()] == [True, True], errors
     cluster.wait_guest("web1", state="running", node=target.name)
     cluster.lab.heal()

@@ -105,7 +105,7 @@ def test_a_pool_on_each_node_s_own_disk(cluster: Cluster) -> None:
     cluster.ask("guest", "create", "-", stdin=json.dumps({"name": "lo", "memory_mib": 16, "disks": [{"pool": "own", "volume": "lo"}]}))
     owner = cluster.guest("lo")["node"]
     other = next(node for node in cluster.lab.nodes if node.name != owner)
-    wait_for(lambda: "another node's disk" in other.exec("domus", "pool", "check", "own", check=False).stdout, 30, "it is missed", 0.2)
+    wait_for(lambda: "another node's local storage" in other.exec("domus", "pool", "check", "own", check=False).stdout, 30, "it is missed", 0.2)
     assert "not there" not in other.exec("domus", "pool", "check", "own").stdout
     assert f"({owner} does)" in other.exec("domus", "node", "drain", owner, check=False).stderr
     cluster.ask("node", "activate", owner)

@@ -179,9 +179,9 @@ def test_bad_input_leaves_nothing(cluster, iso, tmp_path):
     for words, why in [
             ((), "give --media"),
             (("--media", page), "is no ISO"),
-            (("--media", cut), "cut short"),
+            (("--media", cut), "truncated"),
             (("--media", tmp_path / "none.iso"), "neither a file"),
-            (("--media", iso, "--image", iso), "does not go with"),
+            (("--media", iso, "--image", iso), "cannot be combined with"),
             (("--media", iso, "--sha256", "0" * 64), "another SHA-256"),
             (("--media", iso, "--ssh-key", key), "no answers for this system"),
             (("--media", iso, "vcpu=2"), "vcpus"),

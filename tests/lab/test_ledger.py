@@ -40,7 +40,7 @@ def test_check(cluster: Cluster) -> None:
     status, said = check(one)
     assert status == ERRORS
     assert "no fence device" in said["warning", "node n2"]
-    assert "the folder is not there" in said["error", "pool gone"]
+    assert "the directory is not there" in said["error", "pool gone"]
     cluster.set_fence("n2")
     cluster.ask("pool", "delete", "gone")
     three.corosync("kill")
@@ -49,7 +49,7 @@ def test_check(cluster: Cluster) -> None:
         status, said = check(three)
         assert status == ERRORS
         assert said["error", "corosync"] == "its settings cannot be read"
-        assert "see that it runs" in said["error", "this node"]
+        assert "check that it runs" in said["error", "this node"]
     finally:
         three.corosync("start")
 
@@ -106,7 +106,7 @@ def test_a_cluster_out_of_an_export(cluster: Cluster) -> None:
     assert any("was born anew from an export of index" in event for event in cluster.events())
     path.write_bytes(path.read_bytes().replace(b"web1", b"web2", 1))
     changed = refusal(lambda: domus(one, "ledger", "import", EXPORT, "--dry-run"))
-    assert (changed.status, "its sum is wrong" in changed.text) == (REFUSED, True)
+    assert (changed.status, "its checksum is wrong" in changed.text) == (REFUSED, True)
     path.unlink()
     for node in cluster.lab.nodes:
         cluster.set_fence(node.name)

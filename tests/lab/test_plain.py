@@ -124,7 +124,7 @@ def plain() -> Iterator[Lab]:
 
 def listed_verbs(node: Node) -> set[str]:
     """The nouns and verbs of `domus help`, without their arguments."""
-    lines = re.findall(r"^  ([a-z].*?)(?:  |$)", node.exec("domus", "help").stdout.split("\nfor all:")[0], re.MULTILINE)
+    lines = re.findall(r"^  ([a-z].*?)(?:  |$)", node.exec("domus", "help", "all").stdout.split("\ncommon options:")[0], re.MULTILINE)
     return {re.match(r"[a-z-]+(?: [a-z-]+)?", line)[0] for line in lines}
 
 
@@ -164,7 +164,7 @@ def test_before_the_cluster(plain: Lab) -> None:
             continue
         done = plain.nodes[0].exec("domus", *f"{verb} {arguments}".split(), check=False)
         said = done.stdout + done.stderr
-        assert re.search("no cluster|no such|no (pool|volume|recipient|template)|none of this name|is there|not seen here yet", said), f"{verb}: {said}"
+        assert re.search("no cluster|no such|no (pool|volume|recipient|template)|none of this name|is there|not applied on this node yet", said), f"{verb}: {said}"
 
 
 def test_one_node(plain: Lab) -> None:

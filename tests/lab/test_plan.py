@@ -99,7 +99,7 @@ def test_status_is_short_and_events_can_be_chosen(cluster: Cluster) -> None:
     cluster.run("web1", on="n2")
     cluster.settle()
     said = cluster.node("n1").exec("domus", "status").stdout
-    assert "running" in said and "as wanted" in said and "web1" not in said
+    assert "running" in said and "as requested" in said and "web1" not in said
     events = cluster.ask("events", "--guest", "web1", "--node", "n2", "--since", "1h")["events"]
     assert {event["subject"] for event in events} == {"web1"}
     assert events[-1]["seq"] == cluster.ask("why", "web1")["reasons"][-1]["seq"]

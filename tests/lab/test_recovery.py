@@ -233,7 +233,7 @@ def test_a_failed_step_leaves_the_other_guests_done(own):
     sound = image.read_bytes()
     image.write_bytes(bytes(len(sound)))
     done = say(own, *RESTORE, "--old-cluster-is-off")
-    assert done.returncode and "goes on from there" in done.stderr, done
+    assert done.returncode and "run the command again to continue" in done.stderr, done
     own.ask("guest", "destroy", "web")
     image.write_bytes(sound)
     own.ask("backup", "verify", "db")

@@ -53,7 +53,7 @@ def test_from_one_host_to_three_and_back(make_lab) -> None:
 def test_nothing_stays_without_a_yes(make_lab) -> None:
     (n1,) = make_lab(1, empty=True).nodes
     before = network(n1)
-    assert "say --yes" in n1.exec("domus", "setup", check=False).stderr
+    assert "add --yes" in n1.exec("domus", "setup", check=False).stderr
     for wrong in (("--name", "a b"), ("--address", "10.9.9.9"), ("--bridge-on", "eth7"), ("--pool", "srv"), ("--pool", "/dev/null"),
                   ("--join", "10.77.0.1_12"), ("--arbiter",), ("--leave", "--name", "x"), ("--invite", "1801"), ("--guard",)):
         refused(n1, *wrong, status=2)

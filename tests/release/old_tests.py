@@ -21,6 +21,7 @@ sys.path.insert(0, str(SOURCE / "tests"))
 import history  # noqa: E402
 
 DIFFERENCES = SOURCE / "tests/release/differences.ini"
+REWORDED = SOURCE / "tests/release/reworded.txt"
 MANUAL = SOURCE / "agentd/daemon/update/update.7.scd"
 # The tests run scripts from these directories, and those belong to the product. Their paths then, and today.
 PRODUCT = {"packaging": "packaging", "resource-agents": "resource-agents",
@@ -42,6 +43,16 @@ def read_differences() -> Differences:
     return {name: parser[name] for name in parser.sections()}
 
 
+def reword(tests: Path) -> None:
+    """Makes the tests in that directory expect today's wording."""
+    pairs = [line.split(" => ") for line in REWORDED.read_text().splitlines() if not line.startswith("#")]
+    for path in tests.glob("*.py"):
+        text = path.read_text()
+        for old, new in pairs:
+            text = text.replace(old, new)
+        path.write_text(text)
+
+
 def prepare(release: str, build: Path) -> Path:
     """A tree with the release's tests and its lab's own programs, and with today's product."""
     tree = build / "old-tests" / release
@@ -49,6 +60,7 @@ def prepare(release: str, build: Path) -> Path:
     history.unpack(release, tree)
     shutil.copytree(build / "bin", tree / "build/bin", ignore=shutil.ignore_patterns("lab_node", "fence_lab"))
     subprocess.run(["make", "-s", "BUILD=build", "build/bin/lab_node", "build/bin/fence_lab"], cwd=tree, check=True)
+    reword(tree / "tests/lab")
     for name in BOARD:
         shutil.copy(SOURCE / "tests/lab" / name, tree / "tests/lab")
     for name, today in PRODUCT.items():

@@ -56,12 +56,16 @@ static inline int canned_exchange(void *ctx, const char *request, size_t len, in
 				  struct buf *ret_reply, struct err *ret_err)
 {
 	struct canned *c = ctx;
-	const struct canned_answer *a = c->next++;
 	json_t *root = json_loadb(request, len, 0, NULL);
 	const char *method = cli_str(root, "method");
 	char *params = json_dumps(json_object_get(root, "params"), JSON_COMPACT | JSON_SORT_KEYS);
+	/* After "not found" the command line looks for a like name. */
+	const struct canned_answer no_names = { method, 0, "[]", false }, *a = c->next;
+	bool suggests =
+		!a->method && (!strcmp(method, "guest.list") || !strcmp(method, "node.list"));
 
 	(void)timeout_ms;
+	a = suggests ? &no_names : c->next++;
 	buf_printf(&c->asked, "%s %s\n", method, params);
 	if (!a->method || strcmp(method, a->method) != 0)
 		fail_msg("asked %s %s, expected %s", method, params,

@@ -223,7 +223,7 @@ static void add_pool(struct fixture *f, const char *name, const char *path)
 static void test_check(void **state)
 {
 	struct fixture *f = *state;
-	struct err gone = { .code = -ENODEV, .text = "the folder is not there" };
+	struct err gone = { .code = -ENODEV, .text = "the directory is not there" };
 
 	request(f, "check", "{}");
 	assert_says(f, "\"findings\":[{\"about\":\"corosync\"");
@@ -232,7 +232,7 @@ static void test_check(void **state)
 	request(f, "check", "{}");
 	assert_int_equal(f->reply.len, 0);
 	f->engine.looked(f->engine.look_ctx, &gone);
-	assert_says(f, "\"what\":\"this node does not see it: the folder is not there\"");
+	assert_says(f, "\"what\":\"this node does not see it: the directory is not there\"");
 	request(f, "check", "{}");
 	venv_run(f->venv, (struct mono){ 10 * US_PER_S });
 	assert_says(f, "/srv does not answer: is its disk there?");

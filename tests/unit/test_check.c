@@ -360,7 +360,7 @@ static void test_without_corosync(void **state)
 
 	f->facts.corosync = (struct corosync_settings){ 0 };
 	finds(f, SEVERITY_ERROR, "corosync", "cannot be read");
-	STRCPY(f->status.why_not, "corosync does not answer on this node: see that it runs");
+	STRCPY(f->status.why_not, "corosync does not answer on this node: check that it runs");
 	check(f);
 	assert_int_equal(f->found.n, 2);
 	assert_non_null(strstr(f->found.v[0].what, "does not answer"));
@@ -452,8 +452,8 @@ static void test_pool_and_host(void **state)
 	struct fixture *f = *state;
 	struct host_facts good = f->facts.host;
 
-	err_set(&f->pool.err, -ENOENT, "/srv: the folder is not there");
-	finds(f, SEVERITY_ERROR, "pool default", "/srv: the folder is not there");
+	err_set(&f->pool.err, -ENOENT, "/srv: the directory is not there");
+	finds(f, SEVERITY_ERROR, "pool default", "/srv: the directory is not there");
 	f->facts.n_pools = 0;
 	f->facts.host.state_on_tmpfs = true;
 	finds(f, SEVERITY_ERROR, "this node", "/var/lib/domus is in memory only");

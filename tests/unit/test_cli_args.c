@@ -7,7 +7,7 @@
 static void test_help(void **state)
 {
 	static const char *const lines[] = {
-		"help",          "help fence", "guest --help", "guest start --help",
+		"help", "help all", "guest -h", "help fence", "guest --help", "guest start --help",
 		"status --help", "",
 	};
 	_cleanup_(buf_free) struct buf all = { 0 };
@@ -20,6 +20,47 @@ static void test_help(void **state)
 	/* A tarball has a longer version than a clone, so no golden file can hold it. */
 	canned_run(&run, "--version", &all);
 	assert_non_null(strstr(buf_cstr(&all), "\ndomus " DOMUS_VERSION "\n"));
+}
+
+static void test_help_fits_one_screen(void **state)
+{
+	_cleanup_(mem_freep) char *text = NULL;
+	size_t len, lines = 0;
+	FILE *f = open_memstream(&text, &len);
+
+	(void)state;
+	cli_help(f);
+	fclose(f);
+	for (const char *line = text; *line; line = strchr(line, '\n') + 1, lines++)
+		assert_in_range(strcspn(line, "\n"), 0, 80);
+	assert_in_range(lines, 1, 23);
+	for (const struct cli_noun *noun = cli_nouns; noun->name; noun++)
+		assert_non_null(strstr(text, noun->name));
+}
+
+static void test_short_words_and_typing_errors(void **state)
+{
+	static const struct {
+		const char *line, *says;
+		struct canned_answer answers[3];
+	} cases[] = {
+		{ "ls", "no guests", { { "guest.list", 0, "[]", 0 } } },
+		{ "alert rm ops", "no longer go to ops", { { "alert.remove", 0, "{}", 0 } } },
+		{ "backup job ls", "no backup jobs", { { "backup.job.list", 0, "[]", 0 } } },
+		{ "version", "domus " DOMUS_VERSION, { { 0 } } },
+		{ "guest strat web1", "did you mean \"start\"?", { { 0 } } },
+		{ "guest show wbe1", "did you mean \"web1\"?",
+		  { { "guest.show", 0, "!not-found no such guest", 0 }, { "guest.list", 0, "[{\"name\":\"web1\"}]", 0 } } },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_(buf_free) struct buf all = { 0 };
+
+		canned_run(&(struct canned_run){ .answers = cases[i].answers }, cases[i].line, &all);
+		if (!strstr(buf_cstr(&all), cases[i].says))
+			fail_msg("%s", buf_cstr(&all));
+	}
 }
 
 /* Wrong usage is exit code 2, one line, and nobody is asked. */
@@ -86,7 +127,7 @@ static void test_not_utf8(void **state)
 		assert_int_equal(canned_run(&run, lines[i], &all), 2);
 		said = strstr(buf_cstr(&all), "[stderr]");
 		assert_non_null(said);
-		assert_non_null(strstr(said, "is not UTF-8: names and texts have to be\n"));
+		assert_non_null(strstr(said, "is not valid UTF-8\n"));
 		assert_null(strstr(said, "secret"));
 	}
 }
@@ -305,6 +346,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_help),
+		cmocka_unit_test(test_help_fits_one_screen),
+		cmocka_unit_test(test_short_words_and_typing_errors),
 		cmocka_unit_test(test_usage_errors),
 		cmocka_unit_test(test_not_utf8),
 		cmocka_unit_test(test_requests),

@@ -174,7 +174,7 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 		return;
 	if (noun->verbs == cli_template_verbs && verb->min) /* needs disks: see test_template.py */
 		return;
-	if (!strcmp(verb->args, "FOLDER")) /* needs a cluster: see test_site.py */
+	if (!strcmp(verb->args, "DIRECTORY")) /* needs a cluster: see test_site.py */
 		return;
 	if (noun->verbs == cli_repository_verbs && verb->min) /* see test_repository.py */
 		return;

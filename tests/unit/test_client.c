@@ -130,7 +130,7 @@ static void test_lost(void **state)
 	(void)state;
 	assert_int_equal(call(&f, METHOD_STATUS, &r), REPLY_NO_AGENT);
 	assert_int_equal(call(&f, METHOD_GUEST_START, &r), REPLY_UNKNOWN);
-	assert_non_null(strstr(r.error, "whether it was ordered is not known"));
+	assert_non_null(strstr(r.error, "the outcome is not known"));
 	f.err = -ETIMEDOUT;
 	assert_int_equal(call(&f, METHOD_STATUS, &r), REPLY_UNKNOWN);
 	assert_int_equal(call(&f, METHOD_GUEST_START, &r), REPLY_UNKNOWN);

@@ -150,7 +150,7 @@ static void test_adopt(void **state)
 	assert_reply(f, "\"code\":\"not-found\"");
 	request(f, "volume.adopt", "{\"pool\":\"pp\",\"name\":\"other\"}");
 	f->engine.listed(f->engine.look_ctx, &fine, there, ARRAY_SIZE(there));
-	assert_reply(f, "nothing of that name lies there");
+	assert_reply(f, "the pool has nothing of that name");
 	request(f, "volume.adopt", "{\"pool\":\"pp\",\"name\":\"strange\"}");
 	f->engine.listed(f->engine.look_ctx, &gone, NULL, 0);
 	assert_reply(f, "no answer");
@@ -226,8 +226,8 @@ static void test_pool_is_looked_at(void **state)
 	request(f, "pool.create", params);
 	assert_string_equal(f->engine.look.path, "/nonexist");
 	assert_string_equal(f->engine.look.backend, "dir");
-	look_ends(f, -ENODEV, "list /nonexist: the folder is not there: create it");
-	assert_refused(f, REPLY_REFUSED, "pool p: list /nonexist: the folder is not there");
+	look_ends(f, -ENODEV, "list /nonexist: the directory is not there: create it");
+	assert_refused(f, REPLY_REFUSED, "pool p: list /nonexist: the directory is not there");
 	request(f, "pool.create", params);
 	run_ms(f, PROTO_ORDER_MS);
 	assert_refused(f, REPLY_FAILED, "pool p: /nonexist does not answer after 30 s");
@@ -274,11 +274,11 @@ static void test_bad_params(void **state)
 		{ "guest.define", "{\"spec\":\"{\"}", "\"code\"" },
 		{ "events", "{\"max\":100000}", "from 1 to 200" },
 		{ "events.wait", "{\"after\":0,\"timeout_ms\":9999999}", "from 1 to 60000" },
-		{ "request", "{\"id\":\"what\"}", "not an id" },
+		{ "request", "{\"id\":\"what\"}", "expected an id" },
 		{ "request", "{\"id\":\"1:ab000000-0000-0000-0000-000000000000:-77\"}",
-		  "not an id" },
+		  "expected an id" },
 		{ "request", "{\"id\":\"1:ab000000-0000-0000-0000-000000000000:77x\"}",
-		  "not an id" },
+		  "expected an id" },
 	};
 	struct fixture *f = *state;
 
@@ -353,7 +353,7 @@ static void test_order_without_answer(void **state)
 	assert_int_equal(f->replies, 0);
 	run_ms(f, 1);
 	assert_int_equal(f->replies, 1);
-	assert_refused(f, REPLY_UNKNOWN, "ask again with: domus request ");
+	assert_refused(f, REPLY_UNKNOWN, "check with `domus request ");
 	assert_reply(f, id);
 	assert_int_equal(f->engine.n_abandoned, 1);
 

@@ -184,7 +184,7 @@ static void test_changed(void **state)
 	}
 	text[len] = ' ';
 	put(f->path, text, len + 1);
-	check_refused(f, -EBADMSG, "its sum is wrong");
+	check_refused(f, -EBADMSG, "its checksum is wrong");
 	mem_freep(&text);
 }
 
@@ -195,7 +195,7 @@ static void test_another_state(void **state)
 
 	f->head.digest = "0000000000000000000000000000000000000000000000000000000000000000";
 	write_file(f);
-	check_refused(f, -EBADMSG, "its sum is wrong");
+	check_refused(f, -EBADMSG, "its checksum is wrong");
 }
 
 static void test_not_ours(void **state)
@@ -205,14 +205,14 @@ static void test_not_ours(void **state)
 
 	check_refused(f, -ENOENT, f->path);
 	put(f->path, "", 0);
-	check_refused(f, -EBADMSG, "no export");
+	check_refused(f, -EBADMSG, "not a ledger export");
 	put(f->path, "[]", 2);
-	check_refused(f, -EBADMSG, "no export");
+	check_refused(f, -EBADMSG, "not a ledger export");
 	put(f->path, newer, sizeof(newer) - 1);
 	check_refused(f, -EPROTO, "newer version of Domus (format 2, this one reads up to 1)");
 	assert_int_equal(unlink(f->path), 0);
 	assert_int_equal(mkdir(f->path, 0700), 0);
-	check_refused(f, -EBADMSG, "no plain file");
+	check_refused(f, -EBADMSG, "not a regular file");
 }
 
 /* What was there stays until the new one is whole; what is abandoned leaves nothing. */
@@ -245,7 +245,7 @@ static void test_bad_places(void **state)
 
 	assert_int_equal(export_create("/nonexistent/x", &f->head, &x, &err), -ENOENT);
 	assert_int_equal(export_create("/dev/null", &f->head, &x, &err), -EEXIST);
-	assert_non_null(strstr(err.text, "no plain file"));
+	assert_non_null(strstr(err.text, "not a regular file"));
 }
 
 /* An export that went through Windows is read; as UTF-16 it is refused by that name. */

@@ -549,7 +549,7 @@ static void test_starts_fail_for_a_while(void **state)
 	for (int round = 0; round < 4; round++) {
 		for (int node = 0; node < 2; node++) {
 			arena_decide(a);
-			arena_done(a, "web1", OP_START, "the folder is not there");
+			arena_done(a, "web1", OP_START, "the directory is not there");
 		}
 		assert_int_equal(arena_decide(a), 1);
 		arena_is(a, "web1", GUEST_RECOVERING, 0);

@@ -696,7 +696,7 @@ static void test_impostor(void **state)
 		skip();
 	}
 	assert_int_equal(client_connect(f->suffix, &c, &err), REPLY_NO_AGENT);
-	assert_has(err.text, "is no agent, but process");
+	assert_has(err.text, "is held by process");
 }
 
 static void test_nobody_listens(void **state)

@@ -23,7 +23,7 @@ static void test_answers(void **state)
 	canned_expect(NULL, "guest cd-eject web1", NULL, 2, "domus guest media");
 	canned_expect(NULL, "dumpxml web1", NULL, 2, "domus guest export");
 	canned_expect(NULL, "list --all", NULL, 2, "domus guest list");
-	canned_expect(NULL, "stop web1", NULL, 2, "domus guest stop GUEST\n");
+	canned_expect(NULL, "stop web1", NULL, 2, "domus guest stop GUEST`\n");
 	canned_expect(NULL, "destroy web1", NULL, 2, "domus guest stop GUEST --now");
 }
 

@@ -41,7 +41,7 @@ static void test_none(void **state)
 	assert_int_equal(unlink(folder), 0);
 	kit_write(folder, "no folder");
 	assert_int_equal(find(dir, "a/iqn.b", &d, &err), -EACCES);
-	assert_non_null(strstr(err.text, "/p is no folder that only root can change"));
+	assert_non_null(strstr(err.text, "/p is no directory that only root can change"));
 	assert_int_equal(unlink(folder), 0);
 	assert_int_equal(mkdir(folder, 0700) | chmod(folder, 0770), 0);
 	assert_int_equal(find(dir, "a/iqn.b", &d, &err), -EACCES);

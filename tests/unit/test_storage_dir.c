@@ -343,7 +343,7 @@ static void looked_at(void **state)
 	kit_write(file, "");
 	assert_int_equal(look(f, f->dir, &r), 0);
 	assert_int_equal(look(f, none, &r), -ENODEV);
-	assert_non_null(strstr(r.err.text, "the folder is not there: create it"));
+	assert_non_null(strstr(r.err.text, "the directory is not there: create it"));
 	assert_int_equal(look(f, file, &r), -ENODEV);
 	assert_int_equal(look(f, "/srv/../etc", &r), -EINVAL);
 	assert_int_equal(storage_list(f->storage, "typo", on_list, &r, &r.err), -ENODEV);

@@ -187,9 +187,10 @@ static int gather_everywhere(struct cli *cli, const char *name, struct backup_vi
 		return ret;
 	catalog_sort(view->list);
 	if (!places)
-		return cli_error(cli, EXIT_REFUSED,
-				 "backup %s: no backup of %s is known: name its place with --in",
-				 cli->verb->name, name);
+		return cli_error(
+			cli, EXIT_REFUSED,
+			"backup %s: no backup of %s is known; name its repository with --in",
+			cli->verb->name, name);
 	return view->incomplete && !json_array_size(view->list);
 }
 
@@ -201,7 +202,7 @@ int backup_gather(struct cli *cli, const char *guest, const char *in, struct bac
 	if (ret)
 		return ret;
 	if (guest && !spec_name_ok(guest))
-		return cli_error(cli, EXIT_REFUSED, "backup %s: %s is no name of a guest",
+		return cli_error(cli, EXIT_REFUSED, "backup %s: %s is not a valid guest name",
 				 cli->verb->name, guest);
 	if (!in)
 		cli_warn_old(cli, &r);

@@ -152,8 +152,7 @@ int backup_verify(struct cli *cli)
 
 	json_object_del(view.chosen, "problem");
 	if (ret == 0 && !backup_json(cli, view.chosen))
-		cli_say(cli, "all disk files that %s needs are as they were written",
-			cli_str(view.chosen, "id"));
+		cli_say(cli, "verified %s: all checksums match", cli_str(view.chosen, "id"));
 	return ret;
 }
 

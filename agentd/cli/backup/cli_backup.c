@@ -30,14 +30,14 @@ static enum verdict create_look(struct follow *f, const struct reply *r, struct 
 	if (*cli_str(b, "failed") && !made_interrupted())
 		buf_printf(text, "it failed %s", cli_str(b, "failed"));
 	else
-		buf_str(text, "it was given up");
+		buf_str(text, "it was cancelled");
 	return FOLLOW_FAILED;
 }
 
 static int run_cancel(struct cli *cli)
 {
 	return cli_order(cli, METHOD_BACKUP_CANCEL, json_pack("{s:s}", "name", cli->args[0]),
-			 "the backup is given up");
+			 "cancelled the backup");
 }
 
 static int await(struct cli *cli, uint64_t since)
@@ -74,7 +74,7 @@ static int run_create(struct cli *cli)
 
 	json_object_set_new(params, "full", json_boolean(cli_flag(cli, OPT_FULL)));
 	if (cli_flag(cli, OPT_NO_WAIT))
-		return cli_order(cli, METHOD_BACKUP_CREATE, params, "the backup is ordered");
+		return cli_order(cli, METHOD_BACKUP_CREATE, params, "requested the backup");
 	made_hold(cli);
 	ret = cli_call(cli, METHOD_BACKUP_CREATE, params, &r)
 		      ?: await(cli, (uint64_t)cli_int(r.result, "index"));
@@ -173,10 +173,10 @@ static int change_schedule(struct cli *cli, const json_t *old)
 		return cli_error(cli, EXIT_USAGE, "backup schedule: " BACKUP_SCHEDULE_HINT);
 	if (cli_flag(cli, OPT_TO) && cli->options[OPT_TO][0] == '/' &&
 	    access(cli->options[OPT_TO], F_OK) < 0 && errno == ENOENT)
-		cli_error(
-			cli, 0,
-			"this node has no folder %s: backups fail while the guest's node lacks it",
-			cli->options[OPT_TO]);
+		cli_error(cli, 0,
+			  "this node has no directory %s: backups fail while the guest's node "
+			  "lacks it",
+			  cli->options[OPT_TO]);
 	buf_str(&done, "the schedule is ");
 	backup_schedule_out(params, &done);
 	buf_str(&done, cli_int(old, "due_us") ? "" : "; a backup is due now");
@@ -207,21 +207,22 @@ static int run_schedule(struct cli *cli)
 const struct cli_verb cli_backup_verbs[] = {
 	{ "create", "GUEST", 1, 1, OPT(TO) | OPT(FULL) | OPT(NO_WAIT),
 	  "back up a guest, also while it runs", run_create, 0 },
-	{ "cancel", "GUEST", 1, 1, 0, "give up a backup that is under way or has failed",
-	  run_cancel, 0 },
+	{ "cancel", "GUEST", 1, 1, 0, "cancel a running or failed backup", run_cancel, 0 },
 	{ "schedule", "GUEST [KEY=VALUE...]", 1, 7, OPT(TO),
-	  "one guest, each day: daily=7 weekly=4 monthly=6 at=02:30, or off", run_schedule, 0 },
+	  "schedule one guest's backups: daily=7 weekly=4 monthly=6 at=02:30, or off", run_schedule,
+	  0 },
 	{ "job", "list|show|set|run|verify|delete [JOB] [KEY=VALUE...]", 1, -1,
 	  OPT(TO) | OPT(NO_WAIT),
-	  "scheduled backups of many guests: set nightly guests='*' daily=7 --to nas", backup_job,
+	  "schedule backups of many guests: set nightly guests='*' daily=7 --to nas", backup_job,
 	  0 },
-	{ "list", "[GUEST]", 0, 1, OPT(IN), "the backups of one guest, or of all", backup_list, 0 },
-	{ "show", "GUEST [ID]", 1, 2, OPT(IN), "what a backup holds", backup_show, 0 },
-	{ "verify", "GUEST [ID]", 1, 2, OPT(IN), "read a backup, and compare its checksums",
-	  backup_verify, 0 },
+	{ "list", "[GUEST]", 0, 1, OPT(IN), "list the backups of one guest, or of all", backup_list,
+	  0 },
+	{ "show", "GUEST [ID]", 1, 2, OPT(IN), "show the contents of a backup", backup_show, 0 },
+	{ "verify", "GUEST [ID]", 1, 2, OPT(IN), "verify the checksums of a backup", backup_verify,
+	  0 },
 	{ "restore", "GUEST [ID]", 1, 2,
 	  OPT(IN) | OPT(AS) | OPT(ONLY) | OPT(POOL) | OPT(DRY_RUN) | OPT(YES) | OPT(FORCE),
-	  "bring a guest back, or one of its disks", backup_restore, 0 },
+	  "restore a guest, or one of its disks", backup_restore, 0 },
 	{ "files", "GUEST [ID] PATH", 2, 3, OPT(IN) | OPT(FILESYSTEM),
 	  "list a directory inside a backup", backup_files, 0 },
 	{ "extract", "GUEST [ID] PATH TARGET", 3, 4, OPT(IN) | OPT(FILESYSTEM),

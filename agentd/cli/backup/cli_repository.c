@@ -387,18 +387,18 @@ static int run_adopt(struct cli *cli)
 }
 
 const struct cli_verb cli_repository_verbs[] = {
-	{ "list", "", 0, 0, OPT(CURRENT), "all repositories, and the nodes that see them", run_list,
-	  0 },
-	{ "show", "REPOSITORY", 1, 1, OPT(CURRENT), "one repository", run_show, 0 },
+	{ "list", "", 0, 0, OPT(CURRENT), "list the repositories, and the nodes that see them",
+	  run_list, 0 },
+	{ "show", "REPOSITORY", 1, 1, OPT(CURRENT), "show one repository", run_show, 0 },
 	{ "create", "NAME PATH", 2, 2, OPT(PASSPHRASE_FILE) | OPT(READ_ONLY) | OPT(FORCE),
-	  "keep backups and the cluster's configuration in a directory that all nodes mount",
-	  run_create, 0 },
+	  "create a repository in a directory that all nodes mount", run_create, 0 },
 	{ "passphrase", "REPOSITORY", 1, 1, OPT(PASSPHRASE_FILE),
 	  "set the passphrase that encrypts the stored secrets", run_passphrase, 0 },
 	{ "check", "REPOSITORY", 1, 1, OPT(FULL),
 	  "look for damaged backups and missing mounts; exit 1 if there are any", run_check, 0 },
 	{ "adopt", "REPOSITORY", 1, 1, OPT(DRY_RUN) | OPT(YES),
-	  "let retention count and delete a former cluster's backups", run_adopt, 0 },
-	{ "delete", "REPOSITORY", 1, 1, 0, "forget a repository; its backups stay", run_delete, 0 },
+	  "take over a former cluster's backups, so that retention applies to them", run_adopt, 0 },
+	{ "delete", "REPOSITORY", 1, 1, 0, "remove a repository from the cluster; its backups stay",
+	  run_delete, 0 },
 	{ 0 }
 };

@@ -139,11 +139,10 @@ static int plan_own_name(struct restore *r, struct restore_disk *d)
 		return cli_error(r->cli, EXIT_REFUSED,
 				 "backup restore: volume %s/%s exists already", v->pool, v->name);
 	if (lies_in_pool(r, v))
-		return cli_error(
-			r->cli, EXIT_REFUSED,
-			"backup restore: pool %s has data called %s that is no volume; take "
-			"it in first with `domus volume adopt %s/%s`, and a restore keeps it",
-			v->pool, v->name, v->pool, v->name);
+		return cli_error(r->cli, EXIT_REFUSED,
+				 "backup restore: pool %s has unmanaged data called %s; run `domus "
+				 "volume adopt %s/%s` first, so that the restore keeps it",
+				 v->pool, v->name, v->pool, v->name);
 	d->made = *v;
 	json_array_append_new(r->volumes, volume_params(v));
 	restore_note(r, "%s/%s is created", v->pool, v->name);

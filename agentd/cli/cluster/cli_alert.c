@@ -21,7 +21,7 @@ static int run_set(struct cli *cli)
 		cli, METHOD_ALERT_SET,
 		json_pack("{s:s, s:s, s:o}", "name", name, "program", cli->args[1], "params",
 			  params),
-		SAY("alerts go to ", name, " now: try it on each node with: domus alert test"));
+		SAY("alerts go to ", name, " now; test it on each node with `domus alert test`"));
 }
 
 static int run_remove(struct cli *cli)
@@ -82,7 +82,7 @@ static int tell_test(struct cli *cli, const char *name, const char *failed)
 		return cli_error(cli, reply_exit_code(REPLY_FAILED), "alert test: %s: %s", name,
 				 failed);
 	if (!cli_flag(cli, OPT_JSON))
-		fprintf(cli->io->out, "%s: the test is sent\n", name);
+		fprintf(cli->io->out, "%s: sent the test\n", name);
 	return 0;
 }
 
@@ -105,7 +105,7 @@ static int test_one(struct cli *cli, const char *name, json_t *results)
 	}
 	return ret
 		       ?: cli_error(cli, EXIT_UNKNOWN,
-				    "alert test: %s: no outcome after %d s: see domus alert list",
+				    "alert test: %s: no outcome after %d s; see `domus alert list`",
 				    name, TEST_S);
 }
 
@@ -119,7 +119,7 @@ static int run_test(struct cli *cli)
 		return ret;
 	if (!json_array_size(r.result))
 		return cli_error(cli, EXIT_REFUSED,
-				 "alert test: there is no recipient: see 'domus alert set --help'");
+				 "alert test: there is no recipient; see `domus alert set --help`");
 	if (cli->n_args)
 		ret = test_one(cli, cli->args[0], results);
 	for (size_t i = 0; !cli->n_args && i < json_array_size(r.result); i++)
@@ -130,9 +130,10 @@ static int run_test(struct cli *cli)
 }
 
 const struct cli_verb cli_alert_verbs[] = {
-	{ "list", "", 0, 0, OPT(CURRENT), "the recipients, without secrets", run_list, 0 },
+	{ "list", "", 0, 0, OPT(CURRENT), "list the recipients, without secrets", run_list, 0 },
 	{ "set", "NAME mail|webhook|PROGRAM [KEY=VALUE|KEY=@FILE]...", 2, -1, 0,
-	  "a recipient: mail to=ADDRESS, webhook url=@FILE, or any program", run_set, 0 },
+	  "add or change a recipient: mail to=ADDRESS, webhook url=@FILE, or a program", run_set,
+	  0 },
 	{ "remove", "NAME", 1, 1, 0, "remove a recipient", run_remove, 0 },
 	{ "test", "[NAME]", 0, 1, 0, "send a test from this node, and wait for the outcome",
 	  run_test, 0 },

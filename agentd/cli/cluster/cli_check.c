@@ -59,6 +59,6 @@ static int run_check(struct cli *cli)
 }
 
 const struct cli_verb cli_check_verbs[] = {
-	{ "", "", 0, 0, 0, "what is set up unwisely here; say it on each node", run_check, 0 },
+	{ "", "", 0, 0, 0, "check this node's configuration; run it on every node", run_check, 0 },
 	{ 0 }
 };

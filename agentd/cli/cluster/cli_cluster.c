@@ -18,7 +18,7 @@ static int run_init(struct cli *cli)
 
 	if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out,
-			"cluster %s is born; on each other node say: domus cluster join\n",
+			"created cluster %s; run `domus cluster join` on each other node\n",
 			cli->args[0]);
 	reply_clear(&r);
 	return ret;
@@ -66,38 +66,38 @@ static int run_leave(struct cli *cli)
 }
 
 const struct cli_verb cli_cluster_verbs[] = {
-	{ "init", "NAME", 1, 1, 0, "make a new cluster with this node as its first", run_init, 0 },
-	{ "join", "", 0, 0, OPT(ARBITER), "let this node into the cluster that it can see", run_join,
+	{ "init", "NAME", 1, 1, 0, "create a cluster with this node as its first member", run_init, 0 },
+	{ "join", "", 0, 0, OPT(ARBITER), "join the cluster of this node's corosync ring", run_join,
 	  0 },
 	{ "leave", "[NODE]", 0, 1, OPT(NO_WAIT) | OPT(FORCE),
-	  "take this node, or that one, out of the cluster; it must be empty", run_leave, 0 },
+	  "remove an empty node (default: this one) from the cluster", run_leave, 0 },
 	{ "restore", "DIRECTORY", 1, 1, OPT(CONFIGURATION) | OPT(PASSPHRASE_FILE) | OPT(OLD_CLUSTER_IS_OFF) | OPT(FORCE) | OPT(DRY_RUN) | OPT(YES),
-	  "bring a lost cluster back from its repository (man 7 domus-backup)", cluster_restore, 0 },
+	  "restore a lost cluster from its repository (man 7 domus-backup)", cluster_restore, 0 },
 	{ "timing", "[steady|fast]", 0, 1, OPT(KEEP_TOKEN),
-	  "show or change how long a network outage the cluster waits out", cluster_timing, 0 },
+	  "show or change how long a network outage the cluster tolerates", cluster_timing, 0 },
 	{ "update", "[NODE...]", 0, -1, OPT(DRY_RUN) | OPT(ONLY_DOMUS) | OPT(REBOOT) | OPT(NO_WAIT) | OPT(FOLLOW) | OPT(CANCEL),
-	  "install new packages on one host after the other, while guests run", cluster_update, 0 },
+	  "run a rolling update of the hosts' packages", cluster_update, 0 },
 	{ 0 }
 };
 
 static int run_arm(struct cli *cli)
 {
-	return cli_order(cli, METHOD_ARM, NULL, "the cluster is armed: what is lost is fenced and recovered");
+	return cli_order(cli, METHOD_ARM, NULL, "the cluster is armed: it fences lost nodes and recovers their guests");
 }
 
 const struct cli_verb cli_arm_verbs[] = {
-	{ "", "", 0, 0, 0, "fence, recover and move again", run_arm, 0 },
+	{ "", "", 0, 0, 0, "resume automatic fencing, recovery and migration", run_arm, 0 },
 	{ 0 }
 };
 
 static int run_disarm(struct cli *cli)
 {
 	return cli_order(cli, METHOD_DISARM, NULL,
-			 "the cluster is disarmed: nobody is fenced, nothing is recovered or moved by itself until: domus arm");
+			 "the cluster is disarmed: no automatic fencing, recovery or migration until you run `domus arm`");
 }
 
 const struct cli_verb cli_disarm_verbs[] = {
-	{ "", "", 0, 0, 0, "fence no node, recover and move nothing, until domus arm", run_disarm, 0 },
+	{ "", "", 0, 0, 0, "suspend automatic fencing, recovery and migration", run_disarm, 0 },
 	{ 0 }
 };
 
@@ -108,7 +108,7 @@ static int run_request(struct cli *cli)
 
 	if (ret == 0 && strcmp(cli_str(r.result, "outcome"), "applied") != 0)
 		ret = cli_error(cli, EXIT_UNKNOWN,
-				"request: not seen here yet: it may still happen: ask again later");
+				"request: not applied on this node yet; it may still complete, so try again later");
 	else if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "applied at index %" PRId64 "\n", cli_int(r.result, "index"));
 	reply_clear(&r);
@@ -116,7 +116,7 @@ static int run_request(struct cli *cli)
 }
 
 const struct cli_verb cli_request_verbs[] = {
-	{ "", "ID", 1, 1, OPT(CURRENT), "what became of an order whose outcome was not known", run_request,
+	{ "", "ID", 1, 1, OPT(CURRENT), "look up a request whose outcome was unknown", run_request,
 	  0 },
 	{ 0 }
 };

@@ -95,9 +95,9 @@ static int ask(struct cli *cli, struct reply *ret)
 
 	*ret = (struct reply){ 0 };
 	if (cli_flag(cli, OPT_FOLLOW) && cli_flag(cli, OPT_CURRENT))
-		return cli_error(cli, EXIT_USAGE, "events: --current is not for --follow, which goes on anyhow");
+		return cli_error(cli, EXIT_USAGE, "events: --current cannot be combined with --follow");
 	if (cli_flag(cli, OPT_SINCE) && !event_filter_time(cli->options[OPT_SINCE], 0, &after))
-		return cli_error(cli, EXIT_USAGE, "events: --since: %s is no time: write 10min, 2h, 1d, 14:05 or \"2026-03-01 14:05\"", cli->options[OPT_SINCE]);
+		return cli_error(cli, EXIT_USAGE, "events: --since %s is not a valid time; use 10min, 2h, 1d, 14:05 or \"2026-03-01 14:05\"", cli->options[OPT_SINCE]);
 	if (!text && (cli_flag(cli, OPT_SINCE) || cli_flag(cli, OPT_GUEST) || cli_flag(cli, OPT_NODE)))
 		text = "0";
 	if (!text)
@@ -120,7 +120,7 @@ static void tell(struct cli *cli, const struct reply *r)
 	} else if (!cli_json(cli, r)) {
 		print_events(cli, events);
 		if (!follows && !json_array_size(events))
-			fputs("no such events are kept\n", cli->io->out);
+			fputs("no matching events\n", cli->io->out);
 		if (!follows)
 			show_index(cli, r);
 	}
@@ -143,7 +143,7 @@ static int run_events(struct cli *cli)
 }
 
 const struct cli_verb cli_events_verbs[] = {
-	{ "", "[--follow] [--after N]", 0, 0, OPT(FOLLOW) | OPT(AFTER) | OPT(SINCE) | OPT(GUEST) | OPT(NODE) | OPT(CURRENT), "what has happened",
+	{ "", "[--follow] [--after N]", 0, 0, OPT(FOLLOW) | OPT(AFTER) | OPT(SINCE) | OPT(GUEST) | OPT(NODE) | OPT(CURRENT), "show the event log",
 	  run_events, 0 },
 	{ 0 }
 };

@@ -16,7 +16,7 @@
 static const char *voter_state(const json_t *v)
 {
 	if (cli_bool(v, "regressed"))
-		return "was set back: no vote";
+		return "was rolled back: no vote";
 	if (!cli_bool(v, "here"))
 		return "away";
 	return cli_bool(v, "silent") ? "silent" : "here";
@@ -96,7 +96,7 @@ static int run_status(struct cli *cli)
 		show_ledger(cli, r.result);
 		show_voters(cli, json_object_get(r.result, "voters"));
 		if (cli_bool(r.result, "pair"))
-			fputs("\nof these two, one goes on alone when the other one is proven off\n", cli->io->out);
+			fputs("\neither of these two continues alone once the other is proven off\n", cli->io->out);
 		show_alarms(cli, json_object_get(r.result, "alarms"));
 	}
 	reply_clear(&r);
@@ -142,7 +142,7 @@ static int fetch(struct cli *cli, struct export_file *x, bool state, int64_t tot
 			else
 				export_hex(x, hex);
 			if (got == 0)
-				ret = cli_error(cli, reply_exit_code(REPLY_FAILED), "ledger export: the agent sent less than it had promised");
+				ret = cli_error(cli, reply_exit_code(REPLY_FAILED), "ledger export: the agent sent an incomplete state");
 			at += got;
 		}
 		reply_clear(&r);
@@ -185,7 +185,7 @@ static int run_export(struct cli *cli)
 	if (ret == 0)
 		cli_warn_old(cli, &r);
 	if (ret == 0 && !cli_json(cli, &r))
-		fprintf(cli->io->out, "the state as of index %" PRId64 " is in %s; it holds the passwords of fence devices: keep it safe\n",
+		fprintf(cli->io->out, "the state as of index %" PRId64 " is in %s; it contains the passwords of fence devices, so keep it safe\n",
 			cli_int(r.result, "index"), cli->args[0]);
 	reply_clear(&r);
 	return ret;
@@ -194,10 +194,9 @@ static int run_export(struct cli *cli)
 /* ---- import, force ---- */
 
 static const char import_warning[] =
-	"A guest that was started, moved or recovered after the export, and runs still, will run twice: see to it on all hosts first.";
+	"A guest that was started, moved or recovered after the export, and still runs, will run twice. Check all hosts first.";
 static const char force_warning[] =
-	"Are they all switched off for certain? What runs there runs twice then; and what only they know is lost for good, be it "
-	"acknowledged or not.";
+	"Are you sure that they are all powered off? If not, their guests will run twice. Changes that only they know are lost, even acknowledged ones.";
 
 static int send_snapshot(struct cli *cli, const char *hex)
 {
@@ -247,8 +246,8 @@ static int confirm(struct cli *cli, const char *warning, const char *what, const
 	if (cli_flag(cli, OPT_YES))
 		return 0;
 	if (!cli->io->in_tty)
-		return cli_error(cli, EXIT_USAGE, "ledger %s: nobody to ask here: say --yes if you mean it", cli->verb->name);
-	fprintf(cli->io->err, "%s\nType %s to go on: ", warning, what);
+		return cli_error(cli, EXIT_USAGE, "ledger %s: no terminal to confirm on; add --yes", cli->verb->name);
+	fprintf(cli->io->err, "%s\nType %s to continue: ", warning, what);
 	fflush(cli->io->err);
 	if (!cli_read_line(cli, line, sizeof(line)) || strcmp(line, word) != 0)
 		return cli_error(cli, EXIT_REFUSED, "ledger %s: not confirmed, nothing was done", cli->verb->name);
@@ -261,7 +260,7 @@ static int birth(struct cli *cli, const struct export_head *h)
 	int ret = ask_import(cli, h, false, &r);
 
 	if (ret == 0 && !cli_json(cli, &r))
-		fprintf(cli->io->out, "it is born anew; on each other node say: domus cluster join\n");
+		fprintf(cli->io->out, "recreated the cluster; run `domus cluster join` on each other node\n");
 	reply_clear(&r);
 	return ret;
 }
@@ -307,21 +306,21 @@ static int run_force(struct cli *cli)
 	int ret;
 
 	if (!off)
-		return cli_error(cli, EXIT_USAGE, "ledger force: --verified-off NODES is missing: name those that you have seen to be off");
+		return cli_error(cli, EXIT_USAGE, "ledger force: add --verified-off NODES with the nodes that you have verified to be off");
 	ret = confirm(cli, force_warning, "their names as above", off);
 	if (ret == 0)
 		ret = cli_call(cli, METHOD_LEDGER_FORCE, json_pack("{s:s}", "verified_off", off), &r);
 	if (ret == 0 && !cli_json(cli, &r))
-		fprintf(cli->io->out, "the ledger is open without %s; status will tell of it for good\n", off);
+		fprintf(cli->io->out, "forced quorum without %s; `domus status` will always mention it\n", off);
 	reply_clear(&r);
 	return ret;
 }
 
 const struct cli_verb cli_ledger_verbs[] = {
-	{ "status", "", 0, 0, 0, "what this node's ledger is like: log, snapshot, disk, voters", run_status, 0 },
+	{ "status", "", 0, 0, 0, "show this node's ledger: log, snapshot, disk, voters", run_status, 0 },
 	{ "verify", "", 0, 0, 0, "compare the state of all nodes", run_ledger_verify, 0 },
-	{ "export", "FILE", 1, 1, 0, "the whole state into a file, for the day when all is lost", run_export, 0 },
-	{ "import", "FILE", 1, 1, OPT(DRY_RUN) | OPT(YES), "gives birth to a cluster with the state of such a file", run_import, 0 },
-	{ "force", "", 0, 0, OPT(VERIFIED_OFF) | OPT(YES), "opens the ledger without voters that are off for certain", run_force, 0 },
+	{ "export", "FILE", 1, 1, 0, "write the whole state to a file, for disaster recovery", run_export, 0 },
+	{ "import", "FILE", 1, 1, OPT(DRY_RUN) | OPT(YES), "create a cluster from an exported state", run_import, 0 },
+	{ "force", "", 0, 0, OPT(VERIFIED_OFF) | OPT(YES), "force quorum with the remaining nodes", run_force, 0 },
 	{ 0 }
 };

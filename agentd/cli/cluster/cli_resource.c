@@ -23,7 +23,7 @@ static int read_numbers(struct cli *cli, int first, int n, unsigned *ret)
 		unsigned long value = strtoul(text, &end, 10);
 
 		if (end == text || *end || value > NUMBER_MAX)
-			return cli_error(cli, EXIT_USAGE, "%s is no number from 0 to %d", text,
+			return cli_error(cli, EXIT_USAGE, "%s is not a number from 0 to %d", text,
 					 NUMBER_MAX);
 		ret[i] = (unsigned)value;
 	}
@@ -52,11 +52,12 @@ static int run_read(struct cli *cli)
 		return rc;
 	if (spec_parse(buf_cstr(&text), text.len, &spec, &err) < 0)
 		return cli_error(
-			cli, EXIT_USAGE, "%s is no definition of a Domus guest: %s", cli->args[0],
+			cli, EXIT_USAGE, "%s is not the definition of a Domus guest: %s",
+			cli->args[0],
 			strchr(buf_cstr(&text), '{')
 				? err.text
 				: "it is not JSON; see domus-guest(5), or run "
-				  "'domus import pacemaker' on the CIB with the old resource");
+				  "`domus import pacemaker` on the CIB with the old resource");
 	if (!print_json(cli, json_pack("{s:s, s:i, s:i}", "name", spec->name, "vcpus",
 				       (int)spec->vcpus, "memory_mib", (int)spec->memory_mib)))
 		fprintf(cli->io->out, "%s %u %u\n", spec->name, spec->vcpus, spec->memory_mib);
@@ -200,20 +201,20 @@ static int run_migrate(struct cli *cli)
 }
 
 const struct cli_verb cli_resource_verbs[] = {
-	{ "read", "FILE", 1, 1, 0, "a definition's name, processors and memory; needs no agent",
+	{ "read", "FILE", 1, 1, 0, "print a definition's name, vCPUs and memory; needs no agent",
 	  run_read, 0 },
-	{ "probe", "GUEST", 1, 1, 0, "the pid of the guest's process here; needs no agent",
+	{ "probe", "GUEST", 1, 1, 0, "print the pid of the guest's local process; needs no agent",
 	  run_probe, 0 },
-	{ "end", "GUEST GRACE WAIT", 3, 3, 0, "power button, then kill, here; needs no agent",
-	  run_end, 0 },
-	{ "show", "RESOURCE GUEST|- [INDEX]", 2, 3, 0, "the guest in one line of words", run_show,
-	  0 },
+	{ "end", "GUEST GRACE WAIT", 3, 3, 0,
+	  "shut the local process down, then kill it; needs no agent", run_end, 0 },
+	{ "show", "RESOURCE GUEST|- [INDEX]", 2, 3, 0, "print the guest's state in one line",
+	  run_show, 0 },
 	{ "define", "RESOURCE FILE", 2, 2, 0, "define the guest, unless the file is an old copy",
 	  run_define, 0 },
-	{ "start", "RESOURCE GUEST", 2, 2, 0, "order its start on this node", run_start, 0 },
-	{ "stop", "RESOURCE GUEST GRACE", 3, 3, 0, "order its stop, if it is on this node",
+	{ "start", "RESOURCE GUEST", 2, 2, 0, "request its start on this node", run_start, 0 },
+	{ "stop", "RESOURCE GUEST GRACE", 3, 3, 0, "request its stop, if it is on this node",
 	  run_stop, 0 },
 	{ "migrate", "RESOURCE GUEST SPEED DOWNTIME [NODE [ADDRESS]]", 4, 6, 0,
-	  "order its migration", run_migrate, 0 },
+	  "request its migration", run_migrate, 0 },
 	{ 0 }
 };

@@ -32,7 +32,7 @@ int cli_setup_exec(struct cli *cli, char **argv)
 	argv[0] = noun;
 	return cli_error(
 		cli, reply_exit_code(REPLY_FAILED),
-		"setup: this machine has only the command line: apt-get install domus-agent");
+		"setup: this machine has only the command line; run `apt-get install domus-agent`");
 }
 
 int cli_setup_run(struct cli *cli, const char *const *words)
@@ -57,11 +57,11 @@ int cli_setup_run(struct cli *cli, const char *const *words)
 static int run_setup(struct cli *cli)
 {
 	return cli_error(cli, EXIT_USAGE,
-			 "setup: its options stand behind it: see: domus setup --help");
+			 "setup: options must follow the word setup; see `domus setup --help`");
 }
 
 const struct cli_verb cli_setup_verbs[] = {
-	{ "", "", 0, 0, 0, "begin, join or leave a cluster; see: domus setup --help", run_setup,
+	{ "", "", 0, 0, 0, "create, join or leave a cluster; see `domus setup --help`", run_setup,
 	  0 },
 	{ 0 }
 };

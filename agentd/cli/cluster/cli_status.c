@@ -28,7 +28,7 @@ static void warning(struct cli *cli, const struct reply *r)
 
 	buf_printf(&line, "%s: %s%s", cli_str(r->result, "node"),
 		   *why_not ? why_not : "not current",
-		   blank ? "" : ". What follows is what it knew last.");
+		   blank ? "" : ". This is its last known state.");
 	print_safe(cli, &line);
 	fputc('\n', cli->io->out);
 }
@@ -64,7 +64,7 @@ static void forced(struct cli *cli, const json_t *f)
 		return;
 	buf_str(&line, "FORCED: ");
 	text_time(&line, cli_int(f, "time_us"));
-	buf_printf(&line, " on %s, without %s, of which a person said that they were off: what only they knew is lost", cli_str(f, "at"),
+	buf_printf(&line, " on %s, without %s, which an operator declared off; changes that only they knew are lost", cli_str(f, "at"),
 		   cli_str(f, "off"));
 	print_safe(cli, &line);
 }
@@ -75,9 +75,9 @@ static void disarmed(struct cli *cli, const json_t *d)
 
 	if (!json_is_object(d))
 		return;
-	buf_str(&line, "DISARMED: no node is fenced, nothing is recovered or moved by itself; since ");
+	buf_str(&line, "DISARMED: no automatic fencing, recovery or migration; since ");
 	text_time(&line, cli_int(d, "time_us"));
-	buf_printf(&line, ", %s: domus arm ends it", cli_str(d, "by"));
+	buf_printf(&line, ", %s; `domus arm` ends it", cli_str(d, "by"));
 	print_safe(cli, &line);
 }
 
@@ -143,7 +143,7 @@ static void guests(struct cli *cli, const struct reply *r)
 	if (json_array_size(listed) || !sum.len)
 		show_guests(cli, listed, r->now_us);
 	if (sum.len)
-		fprintf(cli->io->out, "%sguests: %s, as wanted (domus guest list)\n", json_array_size(listed) ? "other " : "", buf_cstr(&sum));
+		fprintf(cli->io->out, "%sguests: %s, as requested (domus guest list)\n", json_array_size(listed) ? "other " : "", buf_cstr(&sum));
 	json_decref(listed);
 }
 
@@ -191,6 +191,6 @@ static int run_status(struct cli *cli)
 }
 
 const struct cli_verb cli_status_verbs[] = {
-	{ "", "", 0, 0, OPT(CURRENT) | OPT(EXIT_CODE), "the cluster, its nodes, what is in trouble or under way", run_status, 0 },
+	{ "", "", 0, 0, OPT(CURRENT) | OPT(EXIT_CODE), "show the cluster, its nodes, problems and running operations", run_status, 0 },
 	{ 0 }
 };

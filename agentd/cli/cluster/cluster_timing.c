@@ -53,7 +53,7 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 		json_string_value(json_array_get(json_object_get(r->result, "lagging"), 0));
 
 	if (strcmp(cli_str(r->result, "profile"), f->cli->args[0]) != 0) {
-		buf_str(text, "somebody else has chosen another profile meanwhile");
+		buf_str(text, "another profile was chosen in the meantime");
 		return FOLLOW_FAILED;
 	}
 	if (!node)

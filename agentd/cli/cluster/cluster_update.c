@@ -37,7 +37,7 @@ static const char *reboot_words(const json_t *host)
 		return "done";
 	if (cli_bool(host, "reboots"))
 		return "yes";
-	return cli_bool(host, "needs_reboot") ? "needed, left to you" : "no";
+	return cli_bool(host, "needs_reboot") ? "needed; do it yourself" : "no";
 }
 
 /* Of an update that runs no more. */
@@ -97,7 +97,8 @@ static int tell_outcome(struct cli *cli, const struct reply *r)
 		print_hosts(cli, r->result);
 	if (is_in(r->result, "stopped"))
 		return cli_error(cli, EXIT_FAILURE,
-				 "%s; domus cluster update resumes it, and --cancel ends it", text);
+				 "%s; `domus cluster update` resumes it, and --cancel ends it",
+				 text);
 	if (is_in(r->result, "refused"))
 		return cli_error(cli, EXIT_REFUSED, "%s", text);
 	if (is_in(r->result, "cancelled") && !cli_flag(cli, OPT_CANCEL))
@@ -132,12 +133,11 @@ static int ask_again(struct cli *cli, struct reply *r)
 		if (ask_quietly(cli, r))
 			return 0;
 		if (i == 10 * LOOKS_PER_S)
-			cli_error(cli, 0,
-				  "this node has no news of the cluster: waiting for its agent");
+			cli_error(cli, 0, "waiting for this node's agent");
 	}
 	return cli_error(cli, EXIT_UNKNOWN,
-			 "the outcome is not known here: say on another node: domus cluster update "
-			 "--follow");
+			 "the outcome is not known on this node; run `domus cluster update "
+			 "--follow` on another one");
 }
 
 static int watch(struct cli *cli, struct reply *r)
@@ -147,7 +147,8 @@ static int watch(struct cli *cli, struct reply *r)
 
 	if (rc == 0 && is_in(r->result, "running") && !cli_flag(cli, OPT_JSON) &&
 	    !cli_bool(r->result, "dry_run"))
-		fputs("the cluster goes on after Ctrl-C; domus cluster update --cancel ends it\n",
+		fputs("the update continues after Ctrl-C; `domus cluster update --cancel` ends "
+		      "it\n",
 		      cli->io->out);
 	while (rc == 0 && is_in(r->result, "running")) {
 		if (!cli_flag(cli, OPT_JSON) && strcmp(last.text, cli_str(r->result, "text")))
@@ -168,8 +169,8 @@ static int call(struct cli *cli, enum method method, json_t *params, struct repl
 		return rc;
 	if (strstr(ret->error, "unknown method"))
 		return cli_error(cli, EXIT_REFUSED,
-				 "cluster update: not before all agents of the cluster are updated "
-				 "by hand: this node's is too old");
+				 "cluster update: this node's agent is too old; update all agents "
+				 "manually first");
 	return cli_error(cli, reply_exit_code(ret->code), "cluster update: %s", ret->error);
 }
 
@@ -191,7 +192,7 @@ static int begin(struct cli *cli, struct reply *ret)
 	if (!params || (cli->n_args && !nodes.len)) {
 		json_decref(params);
 		return cli_error(cli, EXIT_USAGE,
-				 "cluster update: a node's name is empty, or no text");
+				 "cluster update: a node's name is empty or invalid");
 	}
 	return call(cli, METHOD_UPDATE_BEGIN, params, ret);
 }

@@ -76,7 +76,7 @@ static int check_place(const char *path, struct err *ret_err)
 	struct stat st;
 
 	if (lstat(path, &st) == 0 && !S_ISREG(st.st_mode))
-		return err_set(ret_err, -EEXIST, "%s is there, and is no plain file", path);
+		return err_set(ret_err, -EEXIST, "%s exists, and is not a regular file", path);
 	return 0;
 }
 
@@ -202,7 +202,7 @@ static int slurp(const char *path, struct buf *ret, struct err *ret_err)
 	if (!f)
 		return err_set(ret_err, -errno, "%s: %s", path, strerror(errno));
 	if (fstat(fileno(f), &st) < 0 || !S_ISREG(st.st_mode))
-		r = err_set(ret_err, -EBADMSG, "%s is no plain file", path);
+		r = err_set(ret_err, -EBADMSG, "%s is not a regular file", path);
 	while (r == 0 && (n = fread(part, 1, sizeof(part), f)) > 0) {
 		if (ret->len + n > EXPORT_FILE_MAX)
 			r = err_set(ret_err, -EFBIG, "%s: longer than any export", path);
@@ -264,7 +264,7 @@ static int take(const char *path, const struct buf *text, struct export_content 
 	const json_t *root = ret->root;
 
 	if (strcmp(text_of(root, "format"), FORMAT) != 0)
-		return err_set(ret_err, -EBADMSG, "%s is no export of a ledger", path);
+		return err_set(ret_err, -EBADMSG, "%s is not a ledger export", path);
 	if (version > EXPORT_VERSION)
 		return err_set(ret_err, -EPROTO, "%s was written by a newer version of Domus (format %lld, this one reads up to %d)", path,
 			       (long long)version, EXPORT_VERSION);
@@ -280,7 +280,7 @@ static int take(const char *path, const struct buf *text, struct export_content 
 	};
 	ret->snapshot = text_of(root, "snapshot");
 	if (!sum_is_right(text) || !digest_is_right(text, ret->head.digest))
-		return err_set(ret_err, -EBADMSG, "%s is damaged, or was changed after it was written: its sum is wrong", path);
+		return err_set(ret_err, -EBADMSG, "%s is damaged or was modified: its checksum is wrong", path);
 	return 0;
 }
 

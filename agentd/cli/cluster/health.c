@@ -90,7 +90,7 @@ static void print_line(struct cli *cli, struct health *h)
 
 	for (char *bar; (bar = strchr(h->worst.text, '|'));)
 		*bar = '/';
-	text_safe(&text, problems ? h->worst.text : "all is as wanted");
+	text_safe(&text, problems ? h->worst.text : "all is well");
 	if (problems > 1)
 		buf_printf(&text, " (and %zu more)", problems - 1);
 	fprintf(cli->io->out, "DOMUS %s - %s | nodes_online=%zu guests_running=%zu problems=%zu\n",

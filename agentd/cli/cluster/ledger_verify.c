@@ -38,7 +38,7 @@ int run_ledger_verify(struct cli *cli)
 		print_verdicts(cli, r.result);
 	if (ret == 0 && cli_bool(r.result, "differs"))
 		ret = cli_error(cli, reply_exit_code(REPLY_FAILED),
-				"ledger verify: not all nodes have the same state: see the alarms in: domus status");
+				"ledger verify: not all nodes have the same state; see the alarms in `domus status`");
 	reply_clear(&r);
 	return ret;
 }

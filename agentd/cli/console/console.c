@@ -65,7 +65,7 @@ static void talk(struct cli *cli, int s)
 	raw = before;
 	cfmakeraw(&raw);
 	tcsetattr(in, TCSADRAIN, &raw);
-	fprintf(cli->io->err, "console of %s; Ctrl-] ends\r\n", cli->args[0]);
+	fprintf(cli->io->err, "console of %s; Ctrl-] exits\r\n", cli->args[0]);
 	copy(s, in, out);
 	tcsetattr(in, TCSADRAIN, &before);
 	fputs("\nconsole ended\n", cli->io->err);
@@ -79,7 +79,7 @@ static int choose_port(struct cli *cli, json_t *place, const char *port)
 	json_object_set_new(place, "path", json_sprintf("%s%s", cli_str(place, "path"), port));
 	if (access(cli_str(place, "path"), F_OK) == 0 || errno != ENOENT)
 		return 0;
-	return cli_error(cli, EXIT_REFUSED, "guest console: %s has no serial port %s: \"serials\" says how many it has", cli->args[0], port);
+	return cli_error(cli, EXIT_REFUSED, "guest console: %s has no serial port %s; the key \"serials\" sets how many it has", cli->args[0], port);
 }
 
 static int attach(struct cli *cli, const json_t *place, const char *port)

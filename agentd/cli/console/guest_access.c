@@ -51,12 +51,12 @@ int reach_connect(struct cli *cli, const char *path, int *ret_fd)
 				 "group " PROTO_GROUP,
 				 verb, guest);
 	return cli_error(cli, 1, "guest %s %s: %s: %s%s", verb, guest, path, strerror(failure),
-			 failure == EAGAIN ? ": is somebody else on it?" : "");
+			 failure == EAGAIN ? "; is someone else connected?" : "");
 }
 
 static int send_there(struct cli *cli, const char *node, const char *why)
 {
-	return cli_error(cli, EXIT_REFUSED, "%s runs on %s%s: run there: domus guest %s %s",
+	return cli_error(cli, EXIT_REFUSED, "%s runs on %s%s; run `domus guest %s %s` there",
 			 cli->args[0], node, why, cli->verb->name, cli->args[0]);
 }
 

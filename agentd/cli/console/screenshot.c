@@ -51,10 +51,10 @@ static int take(struct cli *cli, const json_t *place, struct buf *png)
 
 	if (ret == 0 &&
 	    (png->len > VISIT_SCREEN_MAX || strncmp(buf_cstr(png), PNG_MAGIC, strlen(PNG_MAGIC))))
-		return cli_error(cli, 1,
-				 "guest screenshot: %s has sent no picture: does a login there "
-				 "print a text?",
-				 node);
+		return cli_error(
+			cli, 1,
+			"guest screenshot: %s sent no image; does a login script there print text?",
+			node);
 	return ret;
 }
 
@@ -87,8 +87,8 @@ int guest_screenshot(struct cli *cli)
 	piped = !strcmp(buf_cstr(&path), "-");
 	if (piped && (cli->io->out_tty || cli_flag(cli, OPT_JSON)))
 		return cli_error(cli, EXIT_USAGE,
-				 "guest screenshot: a picture suits neither a terminal nor --json: "
-				 "name a file");
+				 "guest screenshot: cannot write an image to a terminal or as "
+				 "JSON; name a file");
 	ret = reach_find_screen(cli, &r) ?: take(cli, r.result, &png);
 	if (ret == 0 && !piped)
 		ret = save(cli, buf_cstr(&path), &png);
@@ -102,6 +102,6 @@ int guest_screenshot(struct cli *cli)
 	if (cli_flag(cli, OPT_JSON))
 		cli_print_json(cli, &r, result);
 	else
-		fprintf(cli->io->out, "the screen of %s is in %s\n", cli->args[0], path.data);
+		fprintf(cli->io->out, "saved the screen of %s to %s\n", cli->args[0], path.data);
 	return 0;
 }

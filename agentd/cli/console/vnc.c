@@ -126,7 +126,7 @@ static int admit(struct cli *cli, int listener, long port, struct viewer *v)
 	if (is_callers(&peer, port))
 		ret = show(cli, v);
 	else
-		cli_error(cli, 0, "guest vnc: a viewer of another user was turned away");
+		cli_error(cli, 0, "guest vnc: rejected a viewer of another user");
 	close(s);
 	return ret;
 }
@@ -158,7 +158,7 @@ static int serve(struct cli *cli, long port, long last)
 
 	if (listener < 0)
 		return cli_error(cli, 1, "guest vnc: port %ld: %s", last, strerror(-listener));
-	fprintf(cli->io->out, "the screen of %s is at vnc://127.0.0.1:%ld; Ctrl-D ends\n",
+	fprintf(cli->io->out, "the screen of %s is at vnc://127.0.0.1:%ld; Ctrl-D exits\n",
 		cli->args[0], port);
 	fflush(cli->io->out);
 	while (!ret && !v.ended && TEMP_FAILURE_RETRY(poll(fds, ARRAY_SIZE(fds), -1)) > 0)

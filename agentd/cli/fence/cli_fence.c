@@ -118,16 +118,16 @@ static int run_test(struct cli *cli)
 }
 
 const struct cli_verb cli_fence_verbs[] = {
-	{ "list", "", 0, 0, OPT(CURRENT), "all nodes' fence devices, without secrets", run_list, 0 },
+	{ "list", "", 0, 0, OPT(CURRENT), "list all nodes' fence devices, without secrets", run_list, 0 },
 	{ "set", "NODE AGENT|pacemaker|none [KEY=VALUE|KEY=@FILE]...", 2, -1, OPT(POWER_ON) | OPT(FORCE),
-	  "how this node is switched off; @FILE: the value is its first line", run_set, 0 },
-	{ "test", "NODE", 1, 1, 0, "ask the device whether the node's power is on; nothing is switched", run_test, 0 },
+	  "set the node's fence device; @FILE reads a value from a file", run_set, 0 },
+	{ "test", "NODE", 1, 1, 0, "query the node's power state, without changing it", run_test, 0 },
 	{ "add", "NODE LEVEL|fabric AGENT [KEY=VALUE|KEY=@FILE]...", 3, -1, OPT(FORCE),
-	  "a further device; all of one level are needed together", fence_add, 0 },
-	{ "remove", "NODE DEVICE", 2, 2, 0, "remove a further device, by its number", fence_remove, 0 },
-	{ "show", "NODE", 1, 1, OPT(CURRENT), "its devices with their numbers and levels", fence_show, 0 },
-	{ "tune", "NODE KEY=VALUE...", 2, -1, 0, "retries=N, delay=TIME, patience=TIME", fence_tune, 0 },
-	{ "outlets", "AGENT [KEY=VALUE|KEY=@FILE]...", 1, -1, 0, "ask a device which outlets it has", fence_outlets, 0 },
-	{ "history", "[NODE]", 0, 1, OPT(CURRENT), "proofs and failures: who, why, how long", fence_history, 0 },
+	  "add a fence device; all devices of one level must succeed", fence_add, 0 },
+	{ "remove", "NODE DEVICE", 2, 2, 0, "remove an added device, by its number", fence_remove, 0 },
+	{ "show", "NODE", 1, 1, OPT(CURRENT), "show the node's devices with their numbers and levels", fence_show, 0 },
+	{ "tune", "NODE KEY=VALUE...", 2, -1, 0, "set retries=N, delay=TIME or patience=TIME", fence_tune, 0 },
+	{ "outlets", "AGENT [KEY=VALUE|KEY=@FILE]...", 1, -1, 0, "list the outlets of a device", fence_outlets, 0 },
+	{ "history", "[NODE]", 0, 1, OPT(CURRENT), "show past fencing actions and their results", fence_history, 0 },
 	{ 0 }
 };

@@ -69,7 +69,7 @@ static void show_guard(struct cli *cli, const struct reply *r)
 	json_array_foreach(json_object_get(r->result, "nodes"), i, node)
 		add_row(&t, node);
 	fprintf(cli->io->out, "the guard is %s%s%s\n",
-		on ? "on" : "off: a lost node's guests wait for a fence device or a person",
+		on ? "on" : "off: a lost node's guests wait for a fence device or an operator",
 		cli_bool(r->result, "softdog") ? ", and accepts softdog" : "",
 		cli_bool(r->result, "frozen") ? "; this node's guests are frozen" : "");
 	cluster_timing_line(cli, json_object_get(r->result, "timing"));
@@ -158,13 +158,12 @@ static int run_off(struct cli *cli)
 
 const struct cli_verb cli_guard_verbs[] = {
 	{ "on", "", 0, 0, OPT(SOFTDOG),
-	  "arm the watchdog of each node that has one; a node that is cut off then freezes its "
-	  "guests",
-	  run_on, 0 },
+	  "arm each node's watchdog; an isolated node then freezes its guests", run_on, 0 },
 	{ "off", "", 0, 0, 0,
-	  "freeze nothing; a lost node's guests wait for a fence device or a person", run_off, 0 },
+	  "disarm the watchdogs; a lost node's guests wait for a fence device or an operator",
+	  run_off, 0 },
 	{ "status", "", 0, 0, OPT(CURRENT),
-	  "which nodes are guarded, and how long the wait for each is", run_status, 0 },
+	  "show which nodes are guarded, and the failover delay of each", run_status, 0 },
 	{ "test", "NODE", 1, 1, OPT(YES) | OPT(NO_WAIT),
 	  "let the watchdog of an empty node reset it, and record how long that takes", guard_test,
 	  0 },

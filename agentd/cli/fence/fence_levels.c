@@ -53,11 +53,11 @@ int fence_remove(struct cli *cli)
 	if (device < 1)
 		return cli_error(
 			cli, EXIT_USAGE,
-			"fence remove: %s: give the device's number, as 'domus fence show' has it",
+			"fence remove: %s is not a device's number; see `domus fence show`",
 			cli->args[1]);
 	return cli_order(cli, METHOD_FENCE_REMOVE,
 			 json_pack("{s:s, s:i}", "node", cli->args[0], "device", device),
-			 "the device is removed; later ones have moved up by one number");
+			 "removed the device; later devices are renumbered");
 }
 
 int fence_take_setting(struct cli *cli, const char *arg, json_t *order)

@@ -41,7 +41,7 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 		buf_printf(text, "%s: %s", f->name,
 			   strcmp(cli_str(r->result, "state"), "maintenance") == 0
 				   ? "waiting for the reset"
-				   : "gone; waiting for its boot");
+				   : "down; waiting for it to boot");
 		return FOLLOW_ON;
 	}
 	if ((uint64_t)cli_int(test, "index") < f->since)

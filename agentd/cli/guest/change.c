@@ -54,14 +54,13 @@ json_t *machine_lines_json(const struct buf *lines)
 static void explain(struct cli *cli, const struct buf *later)
 {
 	static const char *const rows[][2] = {
-		{ "memory_mib ", "memory grows at once only up to the memory_max that the guest "
-				 "was started with" },
-		{ "vcpus ", "processors only grow at once, up to the vcpus_max that the guest was "
+		{ "memory_mib ",
+		  "memory grows live only up to the memory_max that the guest was started with" },
+		{ "vcpus ", "vCPUs can only be added live, up to the vcpus_max that the guest was "
 			    "started with" },
 		{ ") removed",
-		  "only a device on a port can be unplugged: see PLACES in domus-guest(5)" },
-		{ ") added",
-		  "a device is plugged in only while a port is free, and not on sata or ide" },
+		  "only a device on a hot-plug port can be unplugged; see domus-guest(5)" },
+		{ ") added", "hot-plug needs a free port, and does not work on sata or ide" },
 	};
 
 	for (size_t i = 0; !cli_flag(cli, OPT_LATER) && i < ARRAY_SIZE(rows); i++)
@@ -95,13 +94,13 @@ static void tell(struct change *c, const struct reply *after)
 	if (!now.len && cli_int(g, "layout") >= 2)
 		explain(cli, &later);
 	if (later.len)
-		fprintf(cli->io->out, "%sfor a new start: domus guest reboot %s\n",
+		fprintf(cli->io->out, "%sto apply it now, run `domus guest reboot %s`\n",
 			cli_int(g, "layout") < 2
 				? "this guest was started by an older version, without hot-plug; "
 				: "",
 			c->name);
 	else if (!now.len)
-		fprintf(cli->io->out, "%s stays as it is\n", c->name);
+		fprintf(cli->io->out, "%s is unchanged\n", c->name);
 }
 
 static int order(struct change *c)
@@ -138,7 +137,7 @@ int change_send(struct change *c)
 	if (definition_parse(c->spec, &spec, &err) < 0)
 		return change_misuse(c->cli, err.text);
 	if (strcmp(spec->name, c->name))
-		return change_misuse(c->cli, "for another name see: domus guest rename");
+		return change_misuse(c->cli, "to change the name, use `domus guest rename`");
 	return definition_make_state(c->cli, spec, &c->made) ?: order(c);
 }
 

@@ -17,7 +17,7 @@ static int take(struct cli *cli, const char *arg, json_t *facts)
 	char name[64];
 
 	if (!eq || eq == arg || (size_t)(eq - arg) >= sizeof(name))
-		return cli_error(cli, EXIT_USAGE, "set: %s: NAME=VALUE is wanted; NAME= takes it away", arg);
+		return cli_error(cli, EXIT_USAGE, "set: %s: expected NAME=VALUE, or NAME= to remove a fact", arg);
 	snprintf(name, sizeof(name), "%.*s", (int)(eq - arg), arg);
 	if (json_object_set_new(facts, name, json_string(eq + 1)) < 0)
 		return cli_error(cli, EXIT_USAGE, "set: %s: not UTF-8", name);
@@ -32,7 +32,7 @@ static void warn_of_sizes(struct cli *cli, const char *what, const json_t *facts
 	for (size_t i = 0; i < ARRAY_SIZE(sizes); i++)
 		if (strspn(cli_str(facts, sizes[i]), "0123456789"))
 			cli_error(cli, 0, "%s is only a fact for rules, and does not change what %s has: %s", sizes[i], cli->args[0],
-				  strcmp(what, "node") ? "for that see: domus guest set --help" : "for that see overcommit in domus-rules(5)");
+				  strcmp(what, "node") ? "see `domus guest set --help`" : "see overcommit in domus-rules(5)");
 }
 
 static bool is_bad_address(const char *text)
@@ -45,7 +45,7 @@ static void warn_of_drbd(struct cli *cli, json_t *facts)
 	const char *address = cli_str(facts, "drbd_address");
 
 	if (is_bad_address(address))
-		cli_error(cli, 0, "%s is no IP address, so DRBD stays on the ring's link", address);
+		cli_error(cli, 0, "%s is not an IP address, so DRBD stays on the ring's link", address);
 }
 
 static void warn_of_migration(struct cli *cli, json_t *facts)
@@ -54,10 +54,10 @@ static void warn_of_migration(struct cli *cli, json_t *facts)
 	json_t *value;
 
 	if (is_bad_address(address))
-		cli_error(cli, 0, "%s is no IP address, so migrations to %s will fail", address, cli->args[0]);
+		cli_error(cli, 0, "%s is not an IP address, so migrations to %s will fail", address, cli->args[0]);
 	json_object_foreach(facts, name, value)
 		if (*cli_str(facts, name) && strstr(name, "migrat") && strcmp(name, "migration_address") && strcmp(name, "migration_plain"))
-			cli_error(cli, 0, "migrations do not heed %s, only migration_address and migration_plain", name);
+			cli_error(cli, 0, "migrations ignore %s; they use only migration_address and migration_plain", name);
 }
 
 int facts_set(struct cli *cli, const char *what)
@@ -74,7 +74,7 @@ int facts_set(struct cli *cli, const char *what)
 		json_decref(facts);
 		return ret;
 	}
-	snprintf(done, sizeof(done), "noted of %s, as a fact for rules", cli->args[0]);
+	snprintf(done, sizeof(done), "set the facts of %s; rules can select by them", cli->args[0]);
 	ret = cli_order(cli, METHOD_FACTS_SET, json_pack("{s:s, s:O}", what, cli->args[0], "facts", facts), done);
 	if (ret == 0 && (!strcmp(what, "node") || strcmp(cli->verb->name, "set")))	/* guest set has a warning of its own */
 		warn_of_sizes(cli, what, facts);

@@ -208,7 +208,7 @@ static enum verdict saved_look(struct follow *f, const struct reply *r, struct b
 int guest_save(struct cli *cli)
 {
 	static const struct wish saved = { METHOD_GUEST_SAVE, saved_look, "is saved", false },
-				 kept = { METHOD_GUEST_SAVE, saved_look, "is kept, and goes on", false };
+				 kept = { METHOD_GUEST_SAVE, saved_look, "is saved in the snapshot, and keeps running", false };
 	const char *snapshot = cli_flag(cli, OPT_WITH_MEMORY) ? cli->args[1] : NULL;
 	json_t *params = json_pack("{s:s, s:s*}", "name", cli->args[0], "snapshot", snapshot);
 
@@ -254,7 +254,7 @@ static int define(struct cli *cli, char *ret_name, size_t size)
 
 	snprintf(ret_name, size, "%s", cli_str(r.result, "name"));
 	if (r.result && strcmp(cli->verb->name, "define") == 0 && !cli_json(cli, &r))
-		fprintf(cli->io->out, "%s is defined; start it with: domus guest start %s\n",
+		fprintf(cli->io->out, "%s is defined; start it with `domus guest start %s`\n",
 			ret_name, ret_name);
 	reply_clear(&r);
 	return ret;
@@ -279,7 +279,7 @@ static int run_clear(struct cli *cli)
 {
 	char done[128];
 
-	snprintf(done, sizeof(done), "%s: its failures do not count any more", cli->args[0]);
+	snprintf(done, sizeof(done), "cleared the failures of %s", cli->args[0]);
 	return cli_order(cli, METHOD_GUEST_CLEAR, json_pack("{s:s}", "name", cli->args[0]), done);
 }
 
@@ -311,10 +311,10 @@ static int run_rename(struct cli *cli)
 	if (ret == 0 && json_object_get(before.result, "saved"))
 		return cli_error(cli, EXIT_REFUSED, "a new name would delete the saved memory of %s; start the guest first, or delete the memory with `domus guest save %s --forget`",
 				 cli->args[0], cli->args[0]);
-	snprintf(done, sizeof(done), "%s is called %s now; its volumes keep their names", cli->args[0], cli->args[1]);
+	snprintf(done, sizeof(done), "renamed %s to %s; its volumes keep their names", cli->args[0], cli->args[1]);
 	ret = ret ?: cli_order(cli, METHOD_GUEST_RENAME, cli_forced(cli, json_pack("{s:s, s:s}", "name", cli->args[0], "to", cli->args[1])), done);
 	if (ret == 0 && *place)
-		cli_error(cli, 0, "its backups keep the old name: see: domus backup list %s --in %s", cli->args[0], place);
+		cli_error(cli, 0, "its backups keep the old name; see `domus backup list %s --in %s`", cli->args[0], place);
 	return ret;
 }
 
@@ -325,44 +325,44 @@ static int run_fact(struct cli *cli)
 
 #define CHANGES (OPT(LATER) | OPT(FORCE))
 const struct cli_verb cli_guest_verbs[] = {
-	{ "list", "", 0, 0, OPT(CURRENT), "all guests", guest_list, 0 },
-	{ "show", "GUEST", 1, 1, OPT(CURRENT), "one guest", guest_show, 0 },
-	{ "set", "GUEST NAME=VALUE...", 2, -1, CHANGES, "change it: memory=2G vcpus=4 ... (man 5 domus-guest)", guest_set, 0 },
-	{ "fact", "GUEST NAME=VALUE...", 2, -1, 0, "facts that rules know it by; NAME= takes one away", run_fact, 0 },
-	{ "disk", "add|remove|set GUEST SIZE|VOLUME|DISK [KEY=VALUE...]", 2, -1, CHANGES | OPT(FORMAT) | OPT(SPARSE), "its disks: add web1 10G, set web1 disk1 iops=500", guest_disk, 0 },
-	{ "nic", "add|remove|set GUEST BRIDGE|CARD [KEY=VALUE...]", 2, -1, CHANGES, "its network cards: add web1 br0, set web1 net0 vlan=10", guest_nic, 0 },
-	{ "media", "GUEST insert VOLUME|eject [DRIVE]", 2, 4, CHANGES, "the ISO in its CD drive", guest_media, 0 },
-	{ "edit", "GUEST [FILE|-]", 1, 2, CHANGES, "change its definition in your editor, or to that in FILE", guest_edit, 0 },
-	{ "rename", "GUEST NEW", 2, 2, OPT(FORCE), "give a stopped guest another name", run_rename, 0 },
-	{ "clone", "GUEST NEW [KEY=VALUE...]", 2, -1, OPT(THIN) | OPT(SNAPSHOT), "a copy of a stopped guest, with an identity of its own", guest_clone, 0 },
-	{ "delete", "GUEST...", 1, CLI_GUESTS, OPT(DISKS) | OPT(YES) | OPT(FORCE), "undefine it; with --disks its data goes too", guest_delete, 0 },
+	{ "list", "", 0, 0, OPT(CURRENT), "list all guests", guest_list, 0 },
+	{ "show", "GUEST", 1, 1, OPT(CURRENT), "show one guest", guest_show, 0 },
+	{ "set", "GUEST NAME=VALUE...", 2, -1, CHANGES, "change settings: memory=2G vcpus=4 ... (man 5 domus-guest)", guest_set, 0 },
+	{ "fact", "GUEST NAME=VALUE...", 2, -1, 0, "set facts (tags) that rules can select by; NAME= removes one", run_fact, 0 },
+	{ "disk", "add|remove|set GUEST SIZE|VOLUME|DISK [KEY=VALUE...]", 2, -1, CHANGES | OPT(FORMAT) | OPT(SPARSE), "change its disks: add web1 10G, set web1 disk1 iops=500", guest_disk, 0 },
+	{ "nic", "add|remove|set GUEST BRIDGE|NIC [KEY=VALUE...]", 2, -1, CHANGES, "change its NICs: add web1 br0, set web1 net0 vlan=10", guest_nic, 0 },
+	{ "media", "GUEST insert VOLUME|eject [DRIVE]", 2, 4, CHANGES, "insert or eject an ISO", guest_media, 0 },
+	{ "edit", "GUEST [FILE|-]", 1, 2, CHANGES, "edit its definition, or replace it with FILE", guest_edit, 0 },
+	{ "rename", "GUEST NEW", 2, 2, OPT(FORCE), "rename a stopped guest", run_rename, 0 },
+	{ "clone", "GUEST NEW [KEY=VALUE...]", 2, -1, OPT(THIN) | OPT(SNAPSHOT), "clone a stopped guest, with a new uuid and new MAC addresses", guest_clone, 0 },
+	{ "delete", "GUEST...", 1, CLI_GUESTS, OPT(DISKS) | OPT(YES) | OPT(FORCE), "delete a stopped guest; --disks also deletes its volumes", guest_delete, 0 },
 	{ "define", "FILE|-", 1, 1, OPT(FORCE) | OPT(DRY_RUN) | OPT(ORIGIN) | OPT(VERBOSE) | FOREIGN_OPTIONS,
-	  "make a guest, or change a stopped one: JSON, xl, libvirt, Proxmox, .vmx, OVF", run_define, 0 },
-	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE) | OPT(VERBOSE) | FOREIGN_OPTIONS, "define and start", run_create, 0 },
-	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(FORCE), "forget a guest that is stopped", guest_undefine, 0 },
-	{ "start", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "let it run, on the best node", run_start,
+	  "define a guest from a file: JSON, xl, libvirt, Proxmox, .vmx, OVF", run_define, 0 },
+	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE) | OPT(VERBOSE) | FOREIGN_OPTIONS, "define a guest from a file, and start it", run_create, 0 },
+	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(FORCE), "remove a stopped guest, and keep its volumes", guest_undefine, 0 },
+	{ "start", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "start it on the best node, and keep it running", run_start,
 	  0 },
-	{ "stop", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "ask it to power off; then end it",
+	{ "stop", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "shut it down by ACPI; power it off after a timeout",
 	  run_stop, 0 },
-	{ "shutdown", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "the same as stop", run_stop, 0 },
-	{ "destroy", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "the same as stop --now", run_stop, OPT(NOW) },
-	{ "reboot", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(NOW), "stop it and start it, with the changes that wait", run_reboot, 0 },
-	{ "save", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORGET), "stop it, and keep its memory for its next start", guest_save, 0 },
+	{ "shutdown", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "same as stop", run_stop, 0 },
+	{ "destroy", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "power it off at once, like stop --now; it deletes nothing", run_stop, OPT(NOW) },
+	{ "reboot", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(NOW), "shut it down and start it, with its pending changes", run_reboot, 0 },
+	{ "save", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORGET), "hibernate it: save its memory to disk, and stop it", guest_save, 0 },
 	{ "reset", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "press its reset button", run_reset, 0 },
-	{ "pause", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it stand still where it is", run_pause, 0 },
-	{ "resume", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "let it go on", run_resume, 0 },
+	{ "pause", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "pause it", run_pause, 0 },
+	{ "resume", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "resume a paused guest", run_resume, 0 },
 	{ "migrate", "GUEST [NODE]", 1, 2, OPT(NO_WAIT) | OPT(FORCE) | OPT(WITH_DISKS) | OPT(PLAIN) | OPT(BANDWIDTH) | OPT(STREAMS) | OPT(CANCEL),
-	  "move it while it runs", run_migrate,
+	  "live-migrate it", run_migrate,
 	  0 },
-	{ "install", "NAME [KEY=VALUE...]", 1, -1, INSTALL_OPTIONS, "a new guest from an ISO, a cloud image or the network", guest_install, 0 },
+	{ "install", "NAME [KEY=VALUE...]", 1, -1, INSTALL_OPTIONS, "install a new guest from an ISO, a cloud image or the network", guest_install, 0 },
 	{ "stay", "GUEST", 1, 1, 0, "cancel its migration", run_stay, 0 },
-	{ "manage", "GUEST domus|pacemaker|nobody", 2, 2, 0, "say which side starts, restarts and moves it", run_manage, 0 },
-	{ "clear", "GUEST...", 1, CLI_GUESTS, 0, "forget its failures; one that was given up is tried anew", run_clear, 0 },
-	{ "console", "GUEST [PORT]", 1, 2, 0, "its serial console; Ctrl-] ends", guest_console, 0 },
-	{ "vnc", "GUEST [PORT|-]", 1, 2, 0, "offer its screen to your VNC viewer", guest_vnc, 0 },
-	{ "screenshot", "GUEST [FILE|-]", 1, 2, 0, "its screen as a PNG file", guest_screenshot, 0 },
+	{ "manage", "GUEST domus|pacemaker|nobody", 2, 2, 0, "choose who starts, restarts and migrates it", run_manage, 0 },
+	{ "clear", "GUEST...", 1, CLI_GUESTS, 0, "clear its failure count; a held guest is started again", run_clear, 0 },
+	{ "console", "GUEST [PORT]", 1, 2, 0, "attach to its serial console; Ctrl-] exits", guest_console, 0 },
+	{ "vnc", "GUEST [PORT|-]", 1, 2, 0, "forward its screen to a local VNC port", guest_vnc, 0 },
+	{ "screenshot", "GUEST [FILE|-]", 1, 2, 0, "save its screen as a PNG file", guest_screenshot, 0 },
 	{ "send-key", "GUEST KEYS...|-", 2, -1, OPT(TEXT), "press keys, such as ctrl-alt-del", guest_send_key, 0 },
-	{ "export", "GUEST", 1, 1, OPT(FORMAT) | OPT(CURRENT), "its definition; --format json, xl, libvirt, proxmox, vmx or ovf", guest_export, 0 },
-	{ "top", "[GUEST...]", 0, -1, 0, "the same as domus top", guest_top, 0 },
+	{ "export", "GUEST", 1, 1, OPT(FORMAT) | OPT(CURRENT), "print its definition; --format json, xl, libvirt, proxmox, vmx or ovf", guest_export, 0 },
+	{ "top", "[GUEST...]", 0, -1, 0, "same as domus top", guest_top, 0 },
 	{ 0 }
 };

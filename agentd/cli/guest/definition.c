@@ -65,8 +65,8 @@ static int make_volume(struct cli *cli, const struct guest_spec *spec,
 	ret = volume_fetch(cli, &v, &there);
 	if (there && !named && !*cli_str(there, "guest"))
 		cli_error(cli, 0,
-			  "the volume %s/%s is there already, and is used as it is; for fresh "
-			  "state rename it first",
+			  "volume %s/%s already exists, and is reused; rename it first to start "
+			  "with fresh state",
 			  v.pool, v.name);
 	if (ret || there)
 		return ret;

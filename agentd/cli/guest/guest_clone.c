@@ -86,7 +86,7 @@ int clone_check_new(struct cli *cli, const char *name)
 				 &r) == REPLY_OK;
 
 	reply_clear(&r);
-	return there ? cli_error(cli, EXIT_REFUSED, "%s %s: there is a guest %s already", cli->noun,
+	return there ? cli_error(cli, EXIT_REFUSED, "%s %s: guest %s already exists", cli->noun,
 				 cli->verb->name, name)
 		     : 0;
 }
@@ -112,10 +112,10 @@ static int define(struct change *c, const char *name)
 		share_memory(c, name);
 	if (ret == 0 && !cli_json(c->cli, &r)) {
 		fprintf(c->cli->io->out,
-			"%s is a clone of %s; start it with: domus guest start %s\n", name, c->name,
-			name);
+			"%s is a clone of %s; start it with `domus guest start %s`\n", name,
+			c->name, name);
 		if (cli_flag(c->cli, OPT_THIN))
-			fprintf(c->cli->io->out, "%s cannot start while it has thin clones\n",
+			fprintf(c->cli->io->out, "%s cannot start while it has linked clones\n",
 				c->name);
 	}
 	reply_clear(&r);

@@ -23,15 +23,14 @@ static int check_free(struct cli *cli, const json_t *all, const struct volume_na
 	size_t i;
 
 	if (*cli_str(volume_find(all, v), "doing"))
-		return cli_error(cli, EXIT_REFUSED,
-				 "guest delete: something is being done to %s/%s: try again",
+		return cli_error(cli, EXIT_REFUSED, "guest delete: volume %s/%s is busy; try again",
 				 v->pool, v->name);
 	json_array_foreach(all, i, other)
 		if (!strcmp(cli_str(other, "base"), v->name) &&
 		    !strcmp(cli_str(other, "pool"), v->pool))
 			return cli_error(cli, EXIT_REFUSED,
-					 "guest delete: %s is a thin copy of %s/%s: delete that "
-					 "first, or leave --disks out",
+					 "guest delete: %s is a linked clone of %s/%s; delete it "
+					 "first, or omit --disks",
 					 cli_str(other, "name"), v->pool, v->name);
 	return 0;
 }
@@ -79,7 +78,7 @@ static int ask(struct cli *cli, const struct buf *names)
 	buf_printf(&question, "Delete %s and all data on %s?", cli->args[0], buf_cstr(names));
 	if (!names->len || cli_agrees(cli, question.data))
 		return 0;
-	return cli_error(cli, EXIT_REFUSED, "guest delete: %s stays", cli->args[0]);
+	return cli_error(cli, EXIT_REFUSED, "guest delete: cancelled; %s stays", cli->args[0]);
 }
 
 static void name_memory(struct cli *cli, const json_t *guest)
@@ -101,7 +100,7 @@ int guest_undefine(struct cli *cli)
 	char done[128];
 	int ret = cli_call(cli, METHOD_GUEST_SHOW, json_copy(params), &before);
 
-	snprintf(done, sizeof(done), "%s is no more; its volumes are kept", cli->args[0]);
+	snprintf(done, sizeof(done), "removed %s; its volumes are kept", cli->args[0]);
 	ret = ret
 		      ?: cli_order(cli, METHOD_GUEST_UNDEFINE, cli_forced(cli, json_incref(params)),
 				   done);
@@ -124,7 +123,7 @@ static int delete_all(struct cli *cli, const json_t *guest, const made_volumes *
 		ret = volume_delete(cli, &own->v[i]) ?: ret;
 	if (ret && !refused)
 		cli_error(cli, 0,
-			  "%s is deleted, but not all of its volumes: see: domus volume list",
+			  "%s is deleted, but not all of its volumes; see `domus volume list`",
 			  cli->args[0]);
 	if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s is deleted%s%s\n", cli->args[0],
@@ -141,7 +140,7 @@ int guest_delete(struct cli *cli)
 	int ret = cli_call(cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", cli->args[0]), &r);
 
 	if (ret == 0 && *cli_str(r.result, "node"))
-		ret = cli_error(cli, EXIT_REFUSED, "guest delete: %s is %s: stop it first",
+		ret = cli_error(cli, EXIT_REFUSED, "guest delete: %s is %s; stop it first",
 				cli->args[0], cli_str(r.result, "state"));
 	if (ret == 0 && cli_flag(cli, OPT_DISKS))
 		ret = list_own(cli, r.result, &own, &names) ?: ask(cli, &names);

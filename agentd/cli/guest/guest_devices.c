@@ -128,8 +128,8 @@ static int name_volume(struct change *c, const char *word, json_t *drive)
 		return ret;
 	if (!spec_name_ok(v.pool) || !spec_name_ok(v.name))
 		return cli_error(c->cli, EXIT_USAGE,
-				 "guest %s: %s is no volume: a file becomes one by: domus image "
-				 "import FILE NAME",
+				 "guest %s: %s is not a volume; import a file with `domus image "
+				 "import FILE NAME`",
 				 c->cli->verb->name, word);
 	return json_object_update_new(drive,
 				      json_pack("{s:s, s:s}", "pool", v.pool, "volume", v.name));
@@ -145,9 +145,8 @@ static int add_disk(struct change *c, const struct kind *k, json_t *list, char *
 	if (strchr(words[0], '='))
 		return apply_words(c, k, disk, words);
 	if (!words[0][strspn(words[0], "0123456789")])
-		return change_misuse(
-			c->cli,
-			"a size needs its unit, as in 10G; a volume of such a name needs its pool");
+		return change_misuse(c->cli, "a size needs a unit, as in 10G; write a volume with "
+					     "such a name as POOL/NAME");
 	if (text_parse_bytes(words[0], &bytes) < 0 ||
 	    isdigit((unsigned char)words[0][strlen(words[0]) - 1]))
 		return name_volume(c, words[0], disk) ?: apply_words(c, k, disk, words + 1);
@@ -208,7 +207,7 @@ static int run(struct cli *cli, const struct kind *k, const struct action *actio
 	struct change c;
 
 	if (!a && (!strcmp(cli->args[0], "resize") || !strcmp(cli->args[1], "resize")))
-		return change_misuse(cli, "for that see: domus volume resize --help");
+		return change_misuse(cli, "see `domus volume resize --help`");
 	if (!a || n < a->min || (a->max >= 0 && n > a->max))
 		return cli_error(cli, EXIT_USAGE, "usage: domus guest %s %s", cli->verb->name,
 				 a ? a->usage : cli->verb->args);
@@ -237,8 +236,8 @@ int guest_nic(struct cli *cli)
 {
 	static const struct action actions[] = {
 		{ "add", "add GUEST BRIDGE [KEY=VALUE...]", 1, -1, add_nic },
-		{ "remove", "remove GUEST CARD", 1, 1, remove_device },
-		{ "set", "set GUEST CARD KEY=VALUE...", 2, -1, set_device },
+		{ "remove", "remove GUEST NIC", 1, 1, remove_device },
+		{ "set", "set GUEST NIC KEY=VALUE...", 2, -1, set_device },
 		{ 0 },
 	};
 

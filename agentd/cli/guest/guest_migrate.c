@@ -44,7 +44,7 @@ static void say_progress(struct follow *f, const json_t *move, struct buf *text)
 	struct trip *t = f->ctx;
 
 	if (!json_is_object(move)) {
-		buf_printf(text, "%s is to leave %s", f->name, t->from);
+		buf_printf(text, "requested the migration of %s from %s", f->name, t->from);
 		return;
 	}
 	buf_printf(text, "%s: %s -> %s: %s", f->name, t->from, cli_str(move, "to"),
@@ -64,7 +64,7 @@ static void say_restart(const struct follow *f, const json_t *g, struct buf *tex
 	const json_t *reasons = json_object_get(g, "reasons");
 	const json_t *before = json_array_get(reasons, json_array_size(reasons) - 2);
 
-	buf_printf(text, "%s has ended, and starts anew %s", f->name, show_reason(g));
+	buf_printf(text, "%s has stopped, and restarts %s", f->name, show_reason(g));
 	if ((uint64_t)cli_int(before, "index") > f->since)
 		buf_printf(text, "; before that: %s", cli_str(before, "text"));
 }
@@ -82,8 +82,8 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 	if (is(g, "state", "running") && elsewhere)
 		return FOLLOW_DONE;
 	if (is(g, "state", "running") && (uint64_t)cli_int(json_object_get(g, "last_move"), "index") > f->since)
-		buf_printf(text, "%s has moved and is back on %s%s: see: domus events", f->name, cli_str(g, "node"),
-			   json_array_size(json_object_get(g, "together")) ? ", since a guest that must be with it could not follow" : "");
+		buf_printf(text, "%s has moved and is back on %s%s; see `domus events`", f->name, cli_str(g, "node"),
+			   json_array_size(json_object_get(g, "together")) ? ", since a guest that is colocated with it could not follow" : "");
 	else if (is(g, "state", "running"))
 		buf_printf(text, "%s did not leave %s: %s", f->name, cli_str(g, "node"),
 			   show_reason(g));
@@ -157,11 +157,11 @@ static int add_manner(struct cli *cli, json_t *params)
 	if (rate && text_parse_bytes(rate, &n) == 0 && rate[strspn(rate, "0123456789")])
 		n >>= 20;
 	if (rate && (!n || n > 1000000))
-		return cli_error(cli, EXIT_USAGE, "guest migrate: --bandwidth %s: bytes in a second are wanted, 1M or more", rate);
+		return cli_error(cli, EXIT_USAGE, "guest migrate: --bandwidth %s: expected bytes per second, 1M or more", rate);
 	if (rate)
 		json_object_set_new(params, "mib_per_s", json_integer((json_int_t)n));
 	if (streams && (text_parse_bytes(streams, &n) < 0 || n < 1 || n > 16))
-		return cli_error(cli, EXIT_USAGE, "guest migrate: --streams %s: a number from 1 to 16 is wanted", streams);
+		return cli_error(cli, EXIT_USAGE, "guest migrate: --streams %s: expected a number from 1 to 16", streams);
 	if (streams)
 		json_object_set_new(params, "streams", json_integer((json_int_t)n));
 	if (cli_flag(cli, OPT_WITH_DISKS))

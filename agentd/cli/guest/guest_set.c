@@ -97,7 +97,7 @@ static int sort_word(struct change *c, const char *word, struct words *w)
 	int r = no_key ? -ENOENT : settings_apply(c->spec, word, &err);
 
 	if (verb_for(name))
-		err_set(&err, -EINVAL, "for %s see: domus guest %s --help", name, verb_for(name));
+		err_set(&err, -EINVAL, "for %s, see `domus guest %s --help`", name, verb_for(name));
 	if ((r == -EINVAL && !is_fact) || !strcmp(name, "name"))
 		return change_misuse(c->cli, err.text);
 	if (r < 0 && !no_key && !is_fact && *value && spec_key_near(spec_keys, name) &&
@@ -190,8 +190,7 @@ int guest_set(struct cli *cli)
 	if (ret == 0)
 		ret = are_only_facts(&c, &w) ? facts_set(cli, "guest") : set_both(&c, &w);
 	if (ret == 0 && w.doubt.code)
-		cli_error(cli, 0,
-			  "only a fact for rules was noted, and the machine is as before: %s",
+		cli_error(cli, 0, "only a fact for rules was set, and the guest is unchanged: %s",
 			  w.doubt.text);
 	return change_end(&c, ret);
 }

@@ -102,7 +102,7 @@ static void show(struct cli *cli, const struct reply *r)
 		show_line(cli, "image locks", "none yet: a frozen process holds them; do not open its disks with other programs");
 	backup_show_state(cli, json_object_get(g, "backups"));
 	if (json_object_get(g, "saved"))
-		show_linef(cli, "saved", "it goes on from the memory in %s", cli_str(json_object_get(g, "saved"), "volume"));
+		show_linef(cli, "saved", "it resumes from the memory in %s", cli_str(json_object_get(g, "saved"), "volume"));
 	for (size_t i = 0; i < json_array_size(json_object_get(g, "memories")); i++)
 		show_linef(cli, "snapshot", "%s has its memory", cli_str(json_array_get(json_object_get(g, "memories"), i), "snapshot"));
 	show_domain(cli, json_object_get(g, "domain"));

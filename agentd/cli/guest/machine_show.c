@@ -40,7 +40,7 @@ void machine_warn(struct cli *cli, const json_t *g)
 	if (!strncmp(cli_str(json_array_get(json_object_get(g, "lacking"), 0), "what"),
 		     "bridge:", 7))
 		cli_error(cli, 0,
-			  "make that bridge, or say: domus guest nic set %s CARD bridge=NAME",
+			  "create that bridge, or run `domus guest nic set %s NIC bridge=NAME`",
 			  cli_str(g, "name"));
 }
 

@@ -77,7 +77,7 @@ static int check_value(const struct spec_key *keys, const struct spec_key *key, 
 	char *base = keys == spec_keys ? (char *)spec : (char *)&device;
 
 	if (key->type == &spec_cpu && strlen(json_string_value(value)) < 3)
-		return spec_key_wants(key, "a processor model: for their number say vcpus",
+		return spec_key_wants(key, "a CPU model; for the number of CPUs use vcpus",
 				      ret_err);
 	if (json_is_null(value) && strstr(key->name, "memory"))
 		return spec_key_wants(key, "a size such as 512M or 2G", ret_err);
@@ -94,7 +94,7 @@ int settings_apply_to(const struct spec_key *keys, json_t *object, const char *w
 	char with_unit[64];
 
 	if (!len || !word[len])
-		return err_set(ret_err, -EINVAL, "%.60s: KEY=VALUE is wanted", word);
+		return err_set(ret_err, -EINVAL, "%.60s: expected KEY=VALUE", word);
 	snprintf(with_unit, sizeof(with_unit), "%.50s_mib", name);
 	key = spec_key_find(keys, name) ?: spec_key_find(keys, with_unit);
 	if (!key) {

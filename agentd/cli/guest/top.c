@@ -151,7 +151,7 @@ int guest_top(struct cli *cli)
 }
 
 const struct cli_verb cli_top_verbs[] = {
-	{ "", "[GUEST...]", 0, -1, 0, "processor, memory, disk and network use of the guests, live",
+	{ "", "[GUEST...]", 0, -1, 0, "show the guests' CPU, memory, disk and network use, live",
 	  guest_top, 0 },
 	{ 0 }
 };

@@ -25,7 +25,7 @@ static int run_pacemaker(struct cli *cli)
 }
 
 const struct cli_verb cli_import_verbs[] = {
-	{ "pacemaker", "FILE [FOLDER]", 1, 2, 0,
-	  "definitions and rules from Pacemaker's CIB; changes no cluster", run_pacemaker, 0 },
+	{ "pacemaker", "FILE [DIRECTORY]", 1, 2, 0,
+	  "convert Pacemaker's CIB to definitions and rules; changes nothing", run_pacemaker, 0 },
 	{ 0 }
 };

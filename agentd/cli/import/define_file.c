@@ -79,7 +79,7 @@ static int check_replaced(struct bring *b)
 		if (volume_find(volumes, &b->all.v[i].volume))
 			return 0;
 	return json_array_size(volumes) ? cli_error(b->cli, EXIT_REFUSED,
-						    "guest %s: there is a guest %s with other "
+						    "guest %s: guest %s already exists with other "
 						    "disks; add --name, or --force to replace it",
 						    b->cli->verb->name, name)
 					: 0;

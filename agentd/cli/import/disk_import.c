@@ -26,10 +26,9 @@ static int adopt(struct bring *b, struct brought *one)
 static int link_and_adopt(struct bring *b, struct brought *one)
 {
 	if (link(one->path, one->link) < 0)
-		return cli_error(
-			b->cli, 1,
-			"guest %s: %s cannot get the name %s: %s; --import alone copies it",
-			b->cli->verb->name, one->path, one->link, strerror(errno));
+		return cli_error(b->cli, 1,
+				 "guest %s: cannot link %s to %s: %s; --import alone copies it",
+				 b->cli->verb->name, one->path, one->link, strerror(errno));
 	one->linked = true;
 	return adopt(b, one);
 }

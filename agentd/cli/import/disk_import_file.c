@@ -80,14 +80,13 @@ bool bring_locate(const char *described_in, struct brought *one, struct err *ret
 		   !find_beside(described_in, basename(path), one->path)) {
 		/* The rest of a server's address may be a password. */
 		err_set(ret_err, -ENOENT,
-			"%.*s is not on this node: put it there, or beside this file",
+			"%.*s is not on this node; copy it there, or next to this file",
 			(int)strcspn(path, *path == '/' || path[1] == ':' ? "" : ":"), path);
 	} else if (!has_ending(path, ".vmdk") || follow_descriptor(one)) {
 		return true;
 	} else {
 		err_set(ret_err, -EINVAL,
-			"%s has several parts, or lacks one: make one file of it with qemu-img "
-			"convert",
+			"%s has several extents, or lacks one; join them with `qemu-img convert`",
 			path);
 	}
 	*one->path = '\0';

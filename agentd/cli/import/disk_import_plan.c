@@ -73,12 +73,12 @@ static const char *plan_link(const struct bring *b, struct brought *one)
 	struct stat file, folder;
 
 	if (!format)
-		return "it is no raw disk and no whole qcow2, or is not declared as one";
+		return "it is neither raw nor a standalone qcow2, or is not declared as such";
 	if (!is_kind(pool, "dir") || stat(cli_str(pool, "path"), &folder) < 0 ||
 	    stat(one->path, &file) < 0 || !S_ISREG(file.st_mode) || file.st_dev != folder.st_dev)
-		return "it is in no pool, and not on the file system of the pool's folder";
+		return "it is in no pool, and not on the file system of the pool's directory";
 	if (file.st_nlink > 1)
-		return "it has a second name, and may be a volume already";
+		return "it has a second name (hard link), and may be a volume already";
 	snprintf(one->link, sizeof(one->link), "%s/%s.%s", cli_str(pool, "path"), one->volume.name,
 		 format);
 	return NULL;
@@ -92,13 +92,11 @@ static enum bring_way way_of_file(const struct bring *b, struct brought *one, st
 	struct stat st;
 
 	if (!strcmp(format, "qed") || !strcmp(format, "qcow"))
-		err_set(ret_why, -EINVAL, "Domus reads no %s: convert %s with qemu-img", format,
+		err_set(ret_why, -EINVAL, "Domus cannot read %s; convert %s with qemu-img", format,
 			one->path);
 	else if (bring_needs_base(one))
 		err_set(ret_why, -EINVAL,
-			"%s needs another file as its base: make one file of it with qemu-img "
-			"convert",
-			one->path);
+			"%s has a backing file; flatten it with `qemu-img convert`", one->path);
 	else if (adopt && !obstacle && !is_medium(one))
 		return BRING_LINK;
 	else if (import || (adopt && is_medium(one)))
@@ -125,7 +123,7 @@ static int choose_new(struct bring *b, struct brought *one, struct err *why)
 	else if (is_medium(one) && (!*one->path || !strncmp(one->path, "/dev/", 5)))
 		one->way = BRING_NO_MEDIUM;
 	else if (there)
-		err_set(why, -EEXIST, "the volume %s/%s is there already: %s", one->volume.pool,
+		err_set(why, -EEXIST, "volume %s/%s already exists; %s", one->volume.pool,
 			one->volume.name,
 			volume_is_of(there, guest)
 				? "without --import the guest keeps it"
@@ -151,7 +149,7 @@ static int choose(struct bring *b, struct brought *one, struct err *why)
 		return choose_new(b, one, why);
 	ret = volume_fetch(b->cli, &v, &there);
 	if (!there && !found)
-		err_set(why, -ENOENT, "%s/%s is no volume yet; add --adopt", v.pool, v.name);
+		err_set(why, -ENOENT, "%s/%s is not a volume yet; add --adopt", v.pool, v.name);
 	if (ret || (!there && (!adopt || is_medium(one))))
 		return ret ?: choose_new(b, one, why);
 	one->volume = v;
@@ -167,7 +165,7 @@ static json_t *sentence(const struct brought *one, const struct err *why)
 		[BRING_LINK] = "is adopted, by a hard link, as",
 		[BRING_COPY] = "is copied to",
 		[BRING_STAGE] = "is copied to",
-		[BRING_BLANK] = "begins empty as",
+		[BRING_BLANK] = "is created empty as",
 	};
 	const char *path = *one->path && !one->member ? one->path : cli_str(one->source, "path");
 

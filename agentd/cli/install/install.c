@@ -43,7 +43,7 @@ int install_order(struct install *in, enum method method, json_t *params)
 
 static int check_options(struct install *in)
 {
-	static const char own[] = "your answers say that themselves";
+	static const char own[] = "your answer file sets that";
 	static const struct {
 		enum cli_option one, other;
 		const char *why;
@@ -55,7 +55,7 @@ static int check_options(struct install *in)
 		{ OPT_ANSWERS, OPT_PASSWORD_FILE, own },
 		{ OPT_ANSWERS, OPT_SSH_KEY, own },
 		{ OPT_KERNEL_ARGS, OPT_IMAGE, "an image boots its own kernel" },
-		{ OPT_TIMEOUT, OPT_NO_WAIT, "only the waiting command gives up" },
+		{ OPT_TIMEOUT, OPT_NO_WAIT, "a timeout needs the command to wait" },
 		{ OPT_NETWORK_CONFIG, OPT_MEDIA, "only cloud images read it" },
 		{ OPT_NETWORK_CONFIG, OPT_NETBOOT, "only cloud images read it" },
 		{ OPT_SHA256, OPT_NETBOOT, "a tree has no checksum" },
@@ -64,7 +64,7 @@ static int check_options(struct install *in)
 
 	for (size_t i = 0; i < ARRAY_SIZE(clashes); i++)
 		if (given[clashes[i].one] && given[clashes[i].other])
-			return install_error(in, EXIT_USAGE, "%s does not go with %s: %s",
+			return install_error(in, EXIT_USAGE, "%s cannot be combined with %s: %s",
 					     cli_options[clashes[i].one].name,
 					     cli_options[clashes[i].other].name, clashes[i].why);
 	in->source.option = given[OPT_MEDIA]   ? OPT_MEDIA
@@ -134,10 +134,9 @@ static int choose_pool(struct install *in)
 		STRCPY(in->disk.pool, cli_str(json_array_get(in->pools, 0), "name"));
 	if (ret || find_pool(in, in->disk.pool))
 		return ret;
-	return install_error(
-		in, reply_exit_code(REPLY_NOT_FOUND),
-		"there is no pool %s: give --pool, or make one with: domus pool create",
-		in->disk.pool);
+	return install_error(in, reply_exit_code(REPLY_NOT_FOUND),
+			     "there is no pool %s; give --pool, or run `domus pool create`",
+			     in->disk.pool);
 }
 
 /* The cluster would refuse both later, but only after minutes of copying. */
@@ -172,7 +171,7 @@ static int check_node(struct install *in)
 	if (strcmp(bridge, "none") && !if_nametoindex(bridge))
 		return install_error(
 			in, EXIT_USAGE,
-			"this node has no bridge %s: make it, or name a node that has it with --on",
+			"this node has no bridge %s; create it, or choose another node with --on",
 			bridge);
 	return 0;
 }

@@ -54,10 +54,10 @@ static void tell_news(struct watch *w, const json_t *guest)
 	if (w->ran || !is(guest, "state", "running") || !in_phase(guest, "running"))
 		return;
 	w->ran = true;
-	install_say(in, "the installer runs on %s; %s it with: domus guest %s %s",
+	install_say(in, "the installer runs on %s; %s it with `domus guest %s %s`",
 		    cli_str(guest, "node"), in->way ? "watch" : "answer",
 		    in->installer.kernel ? "console" : "vnc", in->name);
-	install_say(in, "Ctrl-C gives up, and removes the guest and its disk");
+	install_say(in, "Ctrl-C cancels, and removes the guest and its disk");
 }
 
 static void ask_written(struct watch *w, int64_t now_us)
@@ -121,7 +121,7 @@ static enum verdict install_look(struct follow *f, const struct reply *r, struct
 	bool open = in_phase(g, "waiting") || in_phase(g, "running");
 
 	if (strcasecmp(cli_str(g, "uuid"), cli_str(w->in->spec, "uuid"))) {
-		buf_printf(text, "%s is another guest by now", f->name);
+		buf_printf(text, "%s was replaced by another guest", f->name);
 		return FOLLOW_FAILED;
 	}
 	tell_news(w, g);
@@ -177,8 +177,7 @@ static void tell_end(struct install *in, const struct reply *r)
 	if (cli_json(in->cli, r))
 		return;
 	if (cli_flag(in->cli, OPT_NO_WAIT))
-		install_say(in, "the cluster goes on by itself; see: domus guest show %s",
-			    in->name);
+		install_say(in, "the installation continues; see `domus guest show %s`", in->name);
 	else
 		install_say(in, "%s is installed, and boots on %s", in->name,
 			    cli_str(r->result, "node"));
@@ -264,9 +263,9 @@ int install_run(struct install *in)
 	in->stays = true;
 	ret = start(in) ?: watch(in);
 	if (ret && in->stays)
-		install_say(in, "%s and its disk stay; see: domus guest show %s", in->name,
+		install_say(in, "%s and its disk stay; see `domus guest show %s`", in->name,
 			    in->name);
 	else if (ret)
-		install_say(in, "%s is removed again, with its new volumes", in->name);
+		install_say(in, "removed %s and its new volumes", in->name);
 	return ret;
 }

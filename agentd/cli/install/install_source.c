@@ -106,10 +106,9 @@ static int check_iso(struct install *in)
 	if (iso_read(s->place, &s->iso, &err) < 0)
 		return install_fail(in, s->given, &err);
 	if (!s->iso.bios && !s->iso.uefi)
-		return install_error(
-			in, EXIT_USAGE,
-			"%s: no PC can boot this ISO: take the system's first disc for amd64",
-			s->given);
+		return install_error(in, EXIT_USAGE,
+				     "%s: no PC can boot this ISO; use the first disc for amd64",
+				     s->given);
 	if (!s->is_volume)
 		name_iso_volume(in);
 	return check_sum(in);
@@ -124,7 +123,7 @@ static int take_url(struct install *in)
 	if (in->source.option == OPT_MEDIA)
 		return install_error(
 			in, EXIT_USAGE,
-			"--media takes a file or a volume: first say: domus image import %s NAME",
+			"--media takes a file or a volume; run `domus image import %s NAME` first",
 			in->source.given);
 	in->source.place = mem_strdup(in->source.given);
 	return 0;
@@ -141,7 +140,7 @@ int install_find_source(struct install *in)
 	s->place = realpath(s->given, NULL);
 	if (!s->place && s->option == OPT_NETBOOT)
 		return install_error(in, EXIT_USAGE,
-				     "--netboot %s: give http://..., https://... or a folder",
+				     "--netboot %s: give http://..., https://... or a directory",
 				     s->given);
 	ret = s->place ? 0 : find_volume(in);
 	if (ret || !s->place)

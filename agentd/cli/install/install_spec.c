@@ -131,12 +131,12 @@ static int set_card(struct install *in)
 
 	if (!bridge && list_bridges(&bridges) > 1)
 		return install_error(in, EXIT_USAGE,
-				     "this host has several bridges (%s): choose one with "
-				     "--bridge, or say --bridge none",
+				     "this host has several bridges (%s); choose one with "
+				     "--bridge, or use --bridge none",
 				     bridges.data);
 	bridge = bridge ?: bridges.data;
 	if (!bridge)
-		install_say(in, "this host has no bridge, so the guest gets no network card");
+		install_say(in, "this host has no bridge, so the guest gets no NIC");
 	else if (strcmp(bridge, "none"))
 		json_object_set_new(in->spec, "nics",
 				    json_pack("[{s:s, s:s}]", "bridge", bridge, "model", model));

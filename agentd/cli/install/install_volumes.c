@@ -85,7 +85,7 @@ static int make_iso(struct install *in)
 	ret = volume_fetch(in->cli, &s->volume, &there);
 	if (ret)
 		return ret;
-	install_say(in, "the ISO %s volume %s/%s", there ? "is there already, as" : "becomes",
+	install_say(in, "the ISO %s volume %s/%s", there ? "is already in" : "becomes",
 		    s->volume.pool, s->volume.name);
 	if (there)
 		return await(in, (struct awaited){ s->volume, volume_create_look, &in->scratch });

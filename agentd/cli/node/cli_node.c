@@ -97,7 +97,7 @@ static int run_activate(struct cli *cli)
 {
 	char done[128];
 
-	snprintf(done, sizeof(done), "%s takes guests", cli->args[0]);
+	snprintf(done, sizeof(done), "%s accepts guests again", cli->args[0]);
 	return cli_order(cli, METHOD_NODE_ACTIVATE, node_params(cli), done);
 }
 
@@ -110,9 +110,9 @@ int node_confirm(struct cli *cli, const char *what, const char *this)
 		return 0;
 	if (!cli->io->in_tty)
 		return cli_error(cli, EXIT_USAGE,
-				 "%s %s %s: nobody to ask here: say --yes if you mean it", cli->noun,
+				 "%s %s %s: no terminal to confirm on; add --yes", cli->noun,
 				 what, node);
-	fprintf(cli->io->err, "%s: %s\nType the node's name to go on: ", node, this);
+	fprintf(cli->io->err, "%s: %s\nType the node's name to continue: ", node, this);
 	fflush(cli->io->err);
 	if (!cli_read_line(cli, line, sizeof(line)) || strcmp(line, node) != 0)
 		return cli_error(cli, EXIT_REFUSED, "%s %s %s: not confirmed, nothing was done",
@@ -127,7 +127,7 @@ static enum verdict fence_look(struct follow *f, const struct reply *r, struct b
 	if ((uint64_t)cli_int(proof, "index") > f->since)
 		return FOLLOW_DONE;
 	if (!cli_bool(r->result, "fence_wanted")) {
-		buf_printf(text, "%s was not proven off: see: domus events", f->name);
+		buf_printf(text, "%s was not proven off; see `domus events`", f->name);
 		return FOLLOW_FAILED;
 	}
 	buf_printf(text, "%s: %s, being fenced", f->name, cli_str(r->result, "state"));
@@ -146,8 +146,7 @@ static int run_fence(struct cli *cli)
 			    .failed_code = 1 };
 	struct reply r = { 0 };
 	int ret = node_confirm(cli, "fence",
-			  "this cuts its power; what runs on it ends at once and is started "
-			  "elsewhere.");
+			  "this cuts its power; its guests stop at once and restart elsewhere.");
 
 	if (ret)
 		return ret;
@@ -170,12 +169,11 @@ static int run_confirm_off(struct cli *cli)
 {
 	char done[160];
 	int ret = node_confirm(cli, "confirm-off",
-			  "is it switched off for certain? Its guests are started elsewhere; if "
-			  "it still runs, they run twice and destroy their disks.");
+			  "are you sure that it is powered off? Its guests restart elsewhere; if it still runs, they run twice and destroy their disks.");
 
 	if (ret)
 		return ret;
-	snprintf(done, sizeof(done), "noted: %s is off; its guests may be started elsewhere",
+	snprintf(done, sizeof(done), "confirmed that %s is off; its guests can restart elsewhere",
 		 cli->args[0]);
 	return cli_order(cli, METHOD_NODE_CONFIRM_OFF, node_params(cli), done);
 }
@@ -183,19 +181,17 @@ static int run_confirm_off(struct cli *cli)
 static int run_remove(struct cli *cli)
 {
 	int ret = node_confirm(cli, "remove",
-			  "the cluster forgets it and its fence device; it cannot come back but "
-			  "by joining.");
+			  "this removes the node and its fence device; to return, it has to join again.");
 
 	return ret ? ret : show_gone(cli, METHOD_NODE_REMOVE, cli_forced(cli, node_params(cli)), cli->args[0],
-				    "is no node of the cluster any more");
+				    "is removed from the cluster");
 }
 
 static int run_replace(struct cli *cli)
 {
 	char done[128];
 	int ret = node_confirm(cli, "replace",
-			  "the cluster forgets it and its fence device; another node votes in its "
-			  "place.");
+			  "this removes the node and its fence device; another node votes in its place.");
 
 	if (ret)
 		return ret;
@@ -211,21 +207,21 @@ static int run_set(struct cli *cli)
 }
 
 const struct cli_verb cli_node_verbs[] = {
-	{ "list", "", 0, 0, OPT(CURRENT), "all nodes", run_list, 0 },
-	{ "show", "NODE", 1, 1, OPT(CURRENT), "one node", run_show, 0 },
-	{ "set", "NODE NAME=VALUE...", 2, -1, 0, "facts that rules know it by; NAME= takes one away", run_set, 0 },
-	{ "drain", "NODE", 1, 1, OPT(NO_WAIT) | OPT(WITH_DISKS), "move its guests away and take no new ones",
+	{ "list", "", 0, 0, OPT(CURRENT), "list all nodes", run_list, 0 },
+	{ "show", "NODE", 1, 1, OPT(CURRENT), "show one node", run_show, 0 },
+	{ "set", "NODE NAME=VALUE...", 2, -1, 0, "set facts (tags) that rules can select by; NAME= removes one", run_set, 0 },
+	{ "drain", "NODE", 1, 1, OPT(NO_WAIT) | OPT(WITH_DISKS), "enter maintenance mode: migrate its guests away",
 	  node_drain, 0 },
 	{ "shutdown", "[NODE]", 0, 1, OPT(STOP) | OPT(NO_WAIT),
-	  "empty a node (default: this one) before it is switched off", node_shutdown, 0 },
-	{ "activate", "NODE", 1, 1, 0, "take guests again", run_activate, 0 },
-	{ "fence", "NODE", 1, 1, OPT(YES) | OPT(NO_WAIT), "cut its power (asks first)", run_fence,
+	  "evacuate a node (default: this one) before it powers off", node_shutdown, 0 },
+	{ "activate", "NODE", 1, 1, 0, "leave maintenance mode", run_activate, 0 },
+	{ "fence", "NODE", 1, 1, OPT(YES) | OPT(NO_WAIT), "power it off with its fence device (asks first)", run_fence,
 	  0 },
 	{ "confirm-off", "NODE", 1, 1, OPT(YES),
-	  "your word that a lost node is switched off (asks first)", run_confirm_off, 0 },
+	  "confirm that a lost node is powered off (asks first)", run_confirm_off, 0 },
 	{ "remove", "NODE", 1, 1, OPT(FORCE) | OPT(YES) | OPT(NO_WAIT),
-	  "forget a node that is gone for good (asks first)", run_remove, 0 },
+	  "remove a node that is permanently gone (asks first)", run_remove, 0 },
 	{ "replace", "OLD NEW", 2, 2, OPT(FORCE) | OPT(YES) | OPT(NO_WAIT),
-	  "let NEW vote in the place of OLD, which is gone for good (asks first)", run_replace, 0 },
+	  "replace the permanently gone voter OLD with NEW (asks first)", run_replace, 0 },
 	{ 0 }
 };

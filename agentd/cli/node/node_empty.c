@@ -56,7 +56,7 @@ static void tell_stuck(const struct reply *r, const char *node, struct buf *text
 			continue;
 		buf_printf(text, "%s%s (%s: %s)", between, cli_str(guest, "name"),
 			   cli_str(guest, "state"),
-			   strcmp(cli_str(guest, "manager"), "nobody") ? show_reason(guest) : "nobody manages it: migrate or stop it yourself");
+			   strcmp(cli_str(guest, "manager"), "nobody") ? show_reason(guest) : "it is unmanaged; migrate or stop it yourself");
 		between = ", ";
 	}
 }
@@ -79,7 +79,7 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 		tell_stuck(r, e->node, text);
 		return FOLLOW_FAILED;
 	}
-	buf_printf(text, "%s: %zu guests left; %zu guests of the cluster on their way", e->node, left, moving);
+	buf_printf(text, "%s: %zu guests left; %zu migrations running in the cluster", e->node, left, moving);
 	return FOLLOW_ON;
 }
 
@@ -167,7 +167,7 @@ int node_drain(struct cli *cli)
 	const char *node = cli->args[0];
 	char done[160];
 
-	snprintf(done, sizeof(done), "is empty; it takes guests again after: domus node activate %s", node);
+	snprintf(done, sizeof(done), "is empty; run `domus node activate %s` to end its maintenance", node);
 	return empty(cli, node, METHOD_NODE_DRAIN, json_pack("{s:s, s:o*}", "node", node, "with_disks", cli_flag(cli, OPT_WITH_DISKS) ? json_true() : NULL),
 		     "is being drained", done);
 }
@@ -195,5 +195,5 @@ int node_shutdown(struct cli *cli)
 	return rc ? rc
 		  : empty(cli, buf_cstr(&name), METHOD_NODE_SHUTDOWN,
 			  json_pack("{s:s, s:b}", "node", buf_cstr(&name), "stop", (int)cli_flag(cli, OPT_STOP)),
-			  "is being shut down", "is empty, and can be switched off; it takes guests again when it is back");
+			  "is being shut down", "is empty, and can be powered off; it accepts guests again when it is back");
 }

@@ -49,7 +49,7 @@ int show_gone(struct cli *cli, enum method method, json_t *params, const char *n
 	}
 	if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s %s\n", node,
-			wait ? done : "is on its way out: see: domus node list");
+			wait ? done : "is being removed; see `domus node list`");
 	reply_clear(&r);
 	return ret;
 }

@@ -56,9 +56,9 @@ static int check_fact(struct cli *cli, const struct model *m, const char *fact)
 		else if (!n->arbiter)
 			buf_printf(&without, "%s%s", without.len ? ", " : "", n->name);
 	if (!any && cli->n_args)
-		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND), "capacity: no node has the fact %s: set it with: domus node set NODE %s=VALUE", fact, fact);
+		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND), "capacity: no node has the fact %s; set it with `domus node set NODE %s=VALUE`", fact, fact);
 	if (without.len)
-		cli_error(cli, 0, "capacity: a node without the fact %s counts as a %s of its own (%s): set it with: domus node set NODE %s=VALUE", fact, fact,
+		cli_error(cli, 0, "capacity: a node without the fact %s counts as a %s of its own (%s); set it with `domus node set NODE %s=VALUE`", fact, fact,
 			  buf_cstr(&without), fact);
 	return 0;
 }
@@ -112,7 +112,7 @@ static void show_managers(struct cli *cli, const struct model *m)
 	const char *name;
 
 	if (json_object_size(all))
-		fputs("\nroom is counted for these guests too, but Domus does not restart them:\n", cli->io->out);
+		fputs("\ncapacity is reserved for these guests too, but Domus does not restart them:\n", cli->io->out);
 	json_object_foreach(all, name, manager)
 		fprintf(cli->io->out, "  %s, managed by %s\n", name, json_string_value(manager));
 	json_decref(all);
@@ -132,7 +132,7 @@ static void show_remarks(struct cli *cli, const struct model *m)
 	if (counted_for_qemu(m))
 		fprintf(cli->io->out, "\ncounted with %llu MiB that QEMU may take beside its guests\n", (unsigned long long)counted_for_qemu(m));
 	if (names.len)
-		fprintf(cli->io->out, "\nwithout a fence device: %s. Guests of such a node wait until a person says: domus node confirm-off NODE\n",
+		fprintf(cli->io->out, "\nwithout a fence device: %s. Guests of such a node wait until you run `domus node confirm-off NODE`\n",
 			buf_cstr(&names));
 }
 
@@ -154,7 +154,7 @@ static void show_capacity(struct cli *cli, const struct question *q, const struc
 	struct text_table t = text_table(headers);
 	const struct capacity_loss *l;
 
-	fprintf(cli->io->out, "if %u %s%s: %zu of %zu cases are survived without moving anybody else%s\n", q->losses, q->topology,
+	fprintf(cli->io->out, "if %u %s%s: %zu of %zu cases are survived without moving other guests%s\n", q->losses, q->topology,
 		q->losses == 1 ? " fails" : "s fail together", c->survived, c->sets, c->all ? "" : " (the fullest; more were not tried)");
 	vec_each(l, &c->fatal) {
 		_cleanup_(buf_free) struct buf names = { 0 };
@@ -222,7 +222,7 @@ static int run_capacity(struct cli *cli)
 	else
 		show_capacity(cli, &q, &c), show_remarks(cli, m);
 	if (!c.sets)
-		cli_error(cli, 0, "capacity: too few %ss take guests to lose %u: ask for fewer with --losses, and see: domus node list", q.topology, q.losses);
+		cli_error(cli, 0, "capacity: too few %ss take guests to lose %u; lower --losses, or see `domus node list`", q.topology, q.losses);
 	survived = c.sets && c.survived == c.sets;
 	capacity_free(&c);
 	planner_free(p);
@@ -232,6 +232,6 @@ static int run_capacity(struct cli *cli)
 
 const struct cli_verb cli_capacity_verbs[] = {
 	{ "", "[FACT]", 0, 1, OPT(LOSSES) | OPT(FROM) | OPT(RULES) | OPT(CURRENT),
-	  "which nodes may fail; with a FACT such as rack: which racks", run_capacity, 0 },
+	  "show which nodes may fail, or with a FACT such as rack, which racks", run_capacity, 0 },
 	{ 0 }
 };

@@ -75,7 +75,7 @@ static int load_model(struct cli *cli, const char *about, struct model **ret, st
 	if (outline_in(buf_cstr(&text), text.len, ret, &err) < 0)
 		return cli_error(cli, from ? EXIT_USAGE : 1, "%s%s%s", from ? from : "", from ? ": " : "", err.text);
 	if (!from && (*ret)->index == 0)
-		return cli_error(cli, reply_exit_code(REPLY_NOT_QUORATE), "this node knows of no cluster yet: see: domus status");
+		return cli_error(cli, reply_exit_code(REPLY_NOT_QUORATE), "this node is in no cluster yet; see `domus status`");
 	if (from)
 		*ret_stamp = (struct reply){ .index = (*ret)->index, .age_ms = -1 };
 	return cli->options[OPT_RULES] ? take_rules(cli, *ret) : 0;
@@ -217,12 +217,12 @@ static const char *what_is_in_the_way(const struct foretold_guest *g)
 		return "Domus moves only the guests that it manages";
 	if (!g->why[0] && g->state == GUEST_IO_ERROR)
 		return "its disk has failed";
-	return !g->why[0] && g->state == GUEST_HELD ? "it was given up: a person has to look" : g->why;
+	return !g->why[0] && g->state == GUEST_HELD ? "it is held after too many failures" : g->why;
 }
 
 static void show_foretold_guests(struct cli *cli, const struct wish *w, const struct foretold *f, bool with_why)
 {
-	static const char *const all[] = { "GUEST", "WHERE", "IN THE END", "DOWN FOR", "WHAT IS IN THE WAY", NULL };
+	static const char *const all[] = { "GUEST", "WHERE", "IN THE END", "DOWN FOR", "BLOCKED BY", NULL };
 	static const char *const without[] = { "GUEST", "WHERE", "IN THE END", "DOWN FOR", NULL };
 	struct text_table t = text_table(with_why ? all : without);
 	const struct foretold_guest *g;
@@ -271,8 +271,7 @@ static void show_majority(struct cli *cli, const struct model *m, const struct m
 		return;
 	fprintf(cli->io->out, "\nthe majority would be missing: %u of %u votes are needed, %u would be left\n", v->needed, v->voters, v->left);
 	if (v->left)
-		fprintf(cli->io->out, "guests on the other nodes would %s no guest would be started, moved or stopped, and no node fenced,\n"
-		      "until enough nodes are back, or a person has seen that they are off and says: domus ledger force\n",
+		fprintf(cli->io->out, "guests on the other nodes would %s no guest would be started, moved or stopped, and no node fenced,\nuntil enough nodes are back, or you verify that they are off and run `domus ledger force`\n",
 			has_guards(m) ? "be frozen where a guard is armed;" : "run on, but");
 }
 
@@ -289,7 +288,7 @@ static void show_foretold(struct cli *cli, const struct wish *w, const struct fo
 	add_count(&sum, left.down, "guest", " would be down");
 	add_count(&sum, left.stay, "guest", " would stay on a drained node");
 	if (!f->at_rest)
-		buf_printf(&sum, "%sit would not come to rest within a day", sum.len ? "; " : "");
+		buf_printf(&sum, "%sit would not settle within a day", sum.len ? "; " : "");
 	if (sum.len)
 		fprintf(cli->io->out, "\n%s\n", buf_cstr(&sum));
 	show_majority(cli, w->m, &f->majority);
@@ -346,7 +345,7 @@ static int apply(struct cli *cli, struct wish *w)
 	json_object_set_new(w->params, "as_of", json_integer((json_int_t)w->m->index));
 	rc = cli_call(cli, w->method, json_incref(w->params), &r);
 	if (rc == 0 && !cli_flag(cli, OPT_JSON))
-		fputs("ordered: see: domus events --follow\n", cli->io->out);
+		fputs("requested; see `domus events --follow`\n", cli->io->out);
 	reply_clear(&r);
 	return rc;
 }
@@ -381,7 +380,7 @@ static uint32_t find_node(struct cli *cli, const struct model *m, const char *na
 	const struct node *n = model_node_named(m, name);
 
 	if (!n)
-		cli_error(cli, 0, "%s: no such node: see: domus node list", name);
+		cli_error(cli, 0, "%s: no such node; see `domus node list`", name);
 	return n ? n->id : 0;
 }
 
@@ -397,7 +396,7 @@ static int wish_node(struct cli *cli, struct wish *w, const char *name, const ch
 static int wish_guest(struct cli *cli, struct wish *w)
 {
 	if (STRCPY(w->order.name, cli->args[0]) < 0)
-		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND), "%s: no such guest: see: domus guest list", cli->args[0]);
+		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND), "%s: no such guest; see `domus guest list`", cli->args[0]);
 	json_object_set_new(w->params, "name", json_string(cli->args[0]));
 	return 0;
 }
@@ -518,18 +517,18 @@ static int run_policy(struct cli *cli)
 }
 
 const struct cli_verb cli_plan_verbs[] = {
-	{ "drain", "NODE", 1, 1, OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "what draining a node would do", run_drain, 0 },
-	{ "shutdown", "NODE", 1, 1, OPT(STOP) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "what shutting a node down would do",
+	{ "drain", "NODE", 1, 1, OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "preview draining a node", run_drain, 0 },
+	{ "shutdown", "NODE", 1, 1, OPT(STOP) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "preview shutting a node down",
 	  run_shutdown, 0 },
-	{ "fail", "NODE[,NODE]...", 1, 1, OPT(FROM) | OPT(RULES) | OPT(CURRENT), "what the loss of these nodes (by commas) would do", run_fail, 0 },
-	{ "start", "GUEST", 1, 1, OPT(ON) | OPT(FORCE) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "where a guest would start", run_start, 0 },
-	{ "migrate", "GUEST [NODE]", 1, 2, OPT(FORCE) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "where a guest would go, and how long that takes",
+	{ "fail", "NODE[,NODE]...", 1, 1, OPT(FROM) | OPT(RULES) | OPT(CURRENT), "preview the failure of these nodes", run_fail, 0 },
+	{ "start", "GUEST", 1, 1, OPT(ON) | OPT(FORCE) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "show where a guest would start", run_start, 0 },
+	{ "migrate", "GUEST [NODE]", 1, 2, OPT(FORCE) | OPT(FROM) | OPT(RULES) | OPT(APPLY) | OPT(CURRENT), "show where a guest would migrate, and how long that takes",
 	  run_migrate, 0 },
-	{ "policy", "FILE", 1, 1, OPT(FORCE) | OPT(FROM) | OPT(APPLY) | OPT(CURRENT), "what other rules would move", run_policy, 0 },
+	{ "policy", "FILE", 1, 1, OPT(FORCE) | OPT(FROM) | OPT(APPLY) | OPT(CURRENT), "show which guests other rules would move", run_policy, 0 },
 	{ 0 }
 };
 
 const struct cli_verb cli_export_verbs[] = {
-	{ "", "[site DIRECTORY]", 0, 2, OPT(CURRENT), "the cluster's outline as JSON, for plan --from; or its site directory, for apply", run_export, 0 },
+	{ "", "[site DIRECTORY]", 0, 2, OPT(CURRENT), "export an outline for plan --from, or a site directory for apply", run_export, 0 },
 	{ 0 }
 };

@@ -50,7 +50,7 @@ static int judge_removal(enum policy_use use, struct problems *problems)
 
 	problem_add(problems, refused ? SEVERITY_ERROR : SEVERITY_WARNING, (struct spot){ 0 }, 0,
 		    "the file holds no rule, so applying it removes all rules",
-		    refused ? "if that is intended, run: domus policy apply FILE" : "domus policy rollback restores them");
+		    refused ? "if that is intended, run `domus policy apply FILE`" : "domus policy rollback restores them");
 	return refused ? EXIT_REFUSED : 0;
 }
 
@@ -307,7 +307,7 @@ static int apply(struct cli *cli, const struct model *m, const struct buf *text,
 	if (rc == 0)
 		json_object_update(r.result, diff);
 	if (rc == 0 && !cli_json(cli, &r))
-		fprintf(cli->io->out, "these rules are in force: %zu added, %zu removed; domus policy rollback brings the ones before back\n",
+		fprintf(cli->io->out, "these rules are in force: %zu added, %zu removed; `domus policy rollback` restores the previous ones\n",
 			count_rules(json_object_get(diff, "added")), count_rules(json_object_get(diff, "removed")));
 	reply_clear(&r);
 	json_decref(diff);
@@ -333,7 +333,7 @@ static int get_version(struct cli *cli, struct reply *ret)
 	json_t *params = which_version(cli);
 
 	if (cli->n_args && !params)
-		return cli_error(cli, EXIT_USAGE, "policy %s: %s: no number of a version: see: domus policy history", cli->verb->name,
+		return cli_error(cli, EXIT_USAGE, "policy %s: %s is not a version number; see `domus policy history`", cli->verb->name,
 				 cli->args[0]);
 	return cli_call(cli, METHOD_POLICY_SHOW, params, ret);
 }
@@ -425,11 +425,11 @@ static int run_rollback(struct cli *cli)
 }
 
 const struct cli_verb cli_policy_verbs[] = {
-	{ "check", "FILE", 1, 1, OPT(FROM) | OPT(CURRENT), "what is wrong with rules, by themselves and for this cluster", run_check, 0 },
-	{ "diff", "FILE", 1, 1, OPT(FROM) | OPT(CURRENT), "which rules would go and come", run_diff, 0 },
-	{ "apply", "FILE", 1, 1, OPT(FORCE) | OPT(YES), "follow these rules from now on", run_apply, 0 },
-	{ "show", "[VERSION]", 0, 1, OPT(CURRENT), "the rules in force, or that were", run_show, 0 },
-	{ "history", "", 0, 0, OPT(CURRENT), "the last ten, and who brought them", run_history, 0 },
-	{ "rollback", "[VERSION]", 0, 1, OPT(FORCE), "follow earlier rules again: those before, or that version", run_rollback, 0 },
+	{ "check", "FILE", 1, 1, OPT(FROM) | OPT(CURRENT), "validate rules against this cluster", run_check, 0 },
+	{ "diff", "FILE", 1, 1, OPT(FROM) | OPT(CURRENT), "compare a file with the active rules", run_diff, 0 },
+	{ "apply", "FILE", 1, 1, OPT(FORCE) | OPT(YES), "activate these rules", run_apply, 0 },
+	{ "show", "[VERSION]", 0, 1, OPT(CURRENT), "show the active rules, or an earlier version", run_show, 0 },
+	{ "history", "", 0, 0, OPT(CURRENT), "list the last ten versions, and who applied them", run_history, 0 },
+	{ "rollback", "[VERSION]", 0, 1, OPT(FORCE), "return to the previous rules, or to that version", run_rollback, 0 },
 	{ 0 }
 };

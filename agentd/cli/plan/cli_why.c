@@ -35,7 +35,7 @@ static void terms_of(const struct place_candidate *c, struct buf *out)
 
 static void show_candidates(struct cli *cli, const struct model *m, const char *guest)
 {
-	static const char *const headers[] = { "NODE", "COST", "MADE OF, OR WHY NOT", NULL };
+	static const char *const headers[] = { "NODE", "COST", "REASONS", NULL };
 	struct text_table t = text_table(headers);
 	place_candidates candidates = { 0 };
 	const struct place_candidate *c;
@@ -163,12 +163,12 @@ static int run_why(struct cli *cli)
 		return rc;
 	n = model_guest(m, cli->args[0]) ? NULL : model_node_named(m, cli->args[0]);
 	rc = n ? why_node(cli, n) : model_guest(m, cli->args[0]) ? why_guest(cli, m)
-	       : cli_error(cli, reply_exit_code(REPLY_NOT_FOUND), "%s: no such guest or node: see: domus status", cli->args[0]);
+	       : cli_error(cli, reply_exit_code(REPLY_NOT_FOUND), "%s: no such guest or node; see `domus status`", cli->args[0]);
 	model_free(m);
 	return rc;
 }
 
 const struct cli_verb cli_why_verbs[] = {
-	{ "", "GUEST|NODE", 1, 1, OPT(CURRENT), "what was done with it and why, the newest last; where a guest would go now", run_why, 0 },
+	{ "", "GUEST|NODE", 1, 1, OPT(CURRENT), "show its recent events with reasons, and where a guest would be placed now", run_why, 0 },
 	{ 0 }
 };

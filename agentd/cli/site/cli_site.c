@@ -109,7 +109,7 @@ static int apply(struct cli *cli, site_changes *changes, bool goes_on)
 		 plural(t.changes));
 	if (ret)
 		return cli_error(cli, ret,
-				 "%s: %s; fix the cause, and the same command goes on from there",
+				 "%s: %s; fix the error and run the command again to continue",
 				 command, text);
 	say(cli, text);
 	say(cli, "\n");
@@ -173,13 +173,13 @@ static int run_diff(struct cli *cli)
 }
 
 const struct cli_verb cli_apply_verbs[] = {
-	{ "", "FOLDER", 1, 1, OPT(YES) | OPT(DRY_RUN),
-	  "make the cluster as the folder says (man 5 domus-site)", run_apply, 0 },
+	{ "", "DIRECTORY", 1, 1, OPT(YES) | OPT(DRY_RUN),
+	  "apply the desired state from a site directory (man 5 domus-site)", run_apply, 0 },
 	{ 0 }
 };
 
 const struct cli_verb cli_diff_verbs[] = {
-	{ "", "FOLDER", 1, 1, 0, "what differs from the folder; exit 1 if anything does", run_diff,
-	  0 },
+	{ "", "DIRECTORY", 1, 1, 0,
+	  "compare the cluster with a site directory; exit 1 if they differ", run_diff, 0 },
 	{ 0 }
 };

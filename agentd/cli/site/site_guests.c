@@ -76,7 +76,7 @@ static int settle(struct statement *s, json_t *json, struct guest_spec **ret_spe
 		if (settings_apply(json, s->cli.args[i], &err) < 0)
 			return cli_error(&s->cli, EXIT_USAGE, "%s", err.text);
 	if (strcmp(cli_str(json, "name"), name_of(s)))
-		return cli_error(&s->cli, EXIT_USAGE, "name= has no place here");
+		return cli_error(&s->cli, EXIT_USAGE, "name= is not allowed here");
 	if (definition_parse(json, ret_spec, &err) < 0)
 		return cli_error(&s->cli, EXIT_USAGE, "%s", err.text);
 	return 0;
@@ -108,7 +108,7 @@ static void claim_volume(struct site_plan *p, const struct guest_spec *spec,
 	/* The command line makes these two by itself. */
 	if (!volume && d != &spec->uefi_vars && d != &spec->tpm_state)
 		site_add(p, SITE_OBSTACLE, "guest", spec->name,
-			 "there is no volume %s/%s: add to the file site: volume %s/%s, with a "
+			 "there is no volume %s/%s; add `volume %s/%s` to the file site, with a "
 			 "SIZE, --image or --from",
 			 v.pool, v.name, v.pool, v.name);
 	if (!volume || cli_bool(volume, "shared"))
@@ -205,8 +205,8 @@ static void check_copies(struct site_plan *p, const json_t *version, const char 
 		STRCPY(v.name, json_string_value(copy));
 		if (!cli_bool(used, "shared") && volume_find(p->volumes, &v))
 			site_add(p, SITE_OBSTACLE, "guest", name,
-				 "its disk would be %s/%s, which is there already: delete or "
-				 "rename that volume",
+				 "its disk would be %s/%s, which already exists; delete or rename "
+				 "that volume",
 				 v.pool, v.name);
 	}
 }
@@ -272,9 +272,8 @@ static void compare_origin(struct site_plan *p, const struct statement *s, const
 		 cli_str(origin, "name"), (int)cli_int(origin, "version"));
 	if (strcmp(wanted, has) && strcmp(wanted, cli_str(origin, "name")))
 		site_add(p, SITE_DIFFERS, "guest", name_of(s),
-			 "it is %s%s, not of %s, and stays so; a new one loses all its data, and "
-			 "needs: "
-			 "domus guest delete %s --disks",
+			 "it is %s%s, not of %s, and stays so; to recreate it and lose all its "
+			 "data, run `domus guest delete %s --disks`",
 			 origin ? "an instance of " : "of no template", origin ? has : "", wanted,
 			 name_of(s));
 	else if (cli_bool(origin, "deleted"))
@@ -289,7 +288,8 @@ static void name_pending(struct site_plan *p, const struct statement *s, const j
 	machine_pending(g, &lines);
 	if (lines.len)
 		buf_str(&site_add(p, SITE_DIFFERS, "guest", name_of(s),
-				  "these wait for: domus guest reboot %s", name_of(s))
+				  "these changes are pending until `domus guest reboot %s`",
+				  name_of(s))
 				 ->details,
 			lines.data);
 }

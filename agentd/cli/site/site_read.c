@@ -117,7 +117,7 @@ static int split(struct statement *s, const char *line)
 			return cli_error(&s->cli, EXIT_USAGE, "word %zu holds %s: %s", s->words.n,
 					 sign->name, sign->remedy);
 		if (!closed)
-			return cli_error(&s->cli, EXIT_USAGE, "a quote has no end");
+			return cli_error(&s->cli, EXIT_USAGE, "a quote is not closed");
 	}
 	return 0;
 }
@@ -174,13 +174,13 @@ static int parse(const struct site *site, struct statement *s)
 		return ret;
 	for (int o = 0; o < OPT_MAX; o++)
 		if (cli->options[o] && !(k->options & OPT_BIT(o)))
-			return cli_error(cli, EXIT_USAGE, "%s has no option %s: see domus-site(5)",
+			return cli_error(cli, EXIT_USAGE, "%s has no option %s; see domus-site(5)",
 					 k->name, cli_options[o].name);
 	if (cli->n_args < k->min || (k->max >= 0 && cli->n_args > k->max))
 		return cli_error(cli, EXIT_USAGE, "write: %s %s", k->name, k->usage);
 	twin = site_find(site, k->name, cli->args[0]);
 	if (twin && strcmp(k->name, "fence-device") != 0)
-		return cli_error(cli, EXIT_USAGE, "%s speaks of %s%s%s too: make one line of both",
+		return cli_error(cli, EXIT_USAGE, "%s also describes %s%s%s; merge the two lines",
 				 twin->place, k->name, *subject(k->name, cli->args[0]) ? " " : "",
 				 subject(k->name, cli->args[0]));
 	s->kind = k->name;
@@ -212,7 +212,7 @@ static int read_statements(struct cli *cli, struct site *site, const char *path)
 	char *rest = text.data;
 
 	if (ret == 0 && strlen(buf_cstr(&text)) != text.len)
-		return cli_error(cli, EXIT_USAGE, "%s: it is no text", path);
+		return cli_error(cli, EXIT_USAGE, "%s is not a text file", path);
 	for (size_t number = 1; ret == 0 && rest;) {
 		_cleanup_(buf_free) struct buf line = { 0 }, place = { 0 };
 		struct statement *s;
@@ -303,7 +303,7 @@ int site_read(struct cli *cli, const char *folder, struct site *site)
 
 	if (n < 0)
 		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", cli->noun, folder,
-				 errno == ENOTDIR ? "it is a file: name the folder that holds it"
+				 errno == ENOTDIR ? "it is a file: name the directory that holds it"
 						  : strerror(errno));
 	site->folder = folder;
 	for (int i = 0; i < n; i++)
@@ -320,7 +320,7 @@ int site_read(struct cli *cli, const char *folder, struct site *site)
 	if (ret == 0 && !site->statements.n && !site->rules)
 		return cli_error(cli, EXIT_USAGE,
 				 "%s: %s holds no NAME.json, no rules, and no statement in a file "
-				 "site: see domus-site(5)",
+				 "site; see domus-site(5)",
 				 cli->noun, site->folder);
 	return ret;
 }

@@ -20,11 +20,11 @@ static int compare_fact(struct statement *s, const char *word, facts *have, stru
 	struct err err;
 
 	if (!value++)
-		return cli_error(&s->cli, EXIT_USAGE, "%s: NAME=VALUE is wanted", word);
+		return cli_error(&s->cli, EXIT_USAGE, "%s: expected NAME=VALUE", word);
 	if (!strcmp(s->kind, "fact") && spec_has_key(name))
 		return cli_error(&s->cli, EXIT_USAGE,
-				 "%s is a key of the definition: write it behind: guest %s", name,
-				 s->cli.args[0]);
+				 "%s is a key of the definition; put it in the line `guest %s`",
+				 name, s->cli.args[0]);
 	if (fact_parse(name, *value ? value : "x", &wanted, &err) < 0)
 		return cli_error(&s->cli, EXIT_USAGE, "%s", err.text);
 	if (*value ? old && fact_equal(old, &wanted) : !old)
@@ -176,7 +176,8 @@ int site_plan_guard(struct site_plan *p, struct statement *s)
 	int ret;
 
 	if (!on && (softdog || strcmp(s->cli.args[0], "off")))
-		return cli_error(&s->cli, EXIT_USAGE, "write: guard on [--softdog], or: guard off");
+		return cli_error(&s->cli, EXIT_USAGE,
+				 "expected `guard on [--softdog]` or `guard off`");
 	ret = cli_call(p->cli, METHOD_GUARD_STATUS, NULL, &r);
 	if (ret ||
 	    (on == cli_bool(r.result, "on") && (!on || softdog == cli_bool(r.result, "softdog"))))
@@ -201,7 +202,7 @@ int site_plan_timing(struct site_plan *p, struct statement *s)
 	int ret;
 
 	if (profile == PROFILE_INVALID)
-		return cli_error(&s->cli, EXIT_USAGE, "write: timing steady, or: timing fast");
+		return cli_error(&s->cli, EXIT_USAGE, "expected `timing steady` or `timing fast`");
 	ret = cli_call(p->cli, METHOD_CLUSTER_TIMING, NULL, &r);
 	same = ret == 0 && !strcmp(cli_str(r.result, "profile"), s->cli.args[0]);
 	short_token = profile == PROFILE_STEADY && !cli_flag(&s->cli, OPT_KEEP_TOKEN) &&

@@ -40,7 +40,7 @@ int site_plan_start(struct site_plan *p, struct statement *s)
 	    strcmp(state, "starting")) {
 		if (strcmp(state, "running") && strcmp(state, "migrating"))
 			site_add(p, SITE_DIFFERS, "guest", name_of(s),
-				 "it is to run, but is %s: see: domus why %s", state, name_of(s));
+				 "it should run, but is %s; see `domus why %s`", state, name_of(s));
 		return 0;
 	}
 	if (strcmp(cli_str(g, "desired"), "stopped") == 0)

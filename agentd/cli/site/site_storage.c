@@ -29,7 +29,7 @@ int site_plan_pool(struct site_plan *p, struct statement *s)
 	backend = backend ?: "dir";
 	if (!pool && !strcmp(backend, "dir") && access(path, F_OK) < 0 && errno == ENOENT)
 		site_add(p, SITE_OBSTACLE, "pool", name,
-			 "this node has no folder %s: make or mount it on each node", path);
+			 "this node has no directory %s; create or mount it on each node", path);
 	if (!pool) {
 		c = site_add(p, SITE_ADD, "pool", name, "%s %s", backend, path);
 		site_say(c, "pool", "create", NULL);
@@ -69,7 +69,7 @@ static int check_options(struct cli *cli)
 		}
 	for (int o = 0; o < OPT_MAX; o++)
 		if (cli->options[o] && !(allowed & OPT_BIT(o)))
-			return cli_error(cli, EXIT_USAGE, "%s does not go with %s",
+			return cli_error(cli, EXIT_USAGE, "%s cannot be combined with %s",
 					 cli_options[o].name, with);
 	return 0;
 }
@@ -84,7 +84,8 @@ static int read_wish(struct cli *cli, struct wish *w)
 	if (cli->n_args > 1 &&
 	    (text_parse_bytes(cli->args[1], &w->size) < 0 || !w->size || w->size % 4096))
 		return cli_error(cli, EXIT_USAGE,
-				 "%s is no size for a disk: write it as 512M or 10G", cli->args[1]);
+				 "%s is not a valid disk size; use a size such as 512M or 10G",
+				 cli->args[1]);
 	return 0;
 }
 
@@ -175,7 +176,7 @@ static int add(struct site_plan *p, struct statement *s, const struct wish *w)
 
 	if (!cli_member(p->pools, "name", w->v.pool))
 		site_add(p, SITE_OBSTACLE, "volume", w->name,
-			 "there is no pool %s: add the line: pool %s PATH", w->v.pool, w->v.pool);
+			 "there is no pool %s; add the line `pool %s PATH`", w->v.pool, w->v.pool);
 	else if (backup)
 		restore(p, w, backup);
 	else if (cli_flag(&s->cli, OPT_IMAGE))

@@ -42,9 +42,10 @@ static int check_stopped(struct change *c)
 	const json_t *g = c->before.result;
 
 	if (*cli_str(g, "node") || strcmp(cli_str(g, "desired"), "stopped"))
-		return cli_error(c->cli, EXIT_REFUSED,
-				 "template create: %s is to run: first say: domus guest stop %s",
-				 c->name, c->name);
+		return cli_error(
+			c->cli, EXIT_REFUSED,
+			"template create: %s is running; stop it first with `domus guest stop %s`",
+			c->name, c->name);
 	if (json_object_get(g, "saved") && !cli_flag(c->cli, OPT_SNAPSHOT))
 		cli_error(c->cli, 0, "%s is saved, so instances will boot as after a power cut",
 			  c->name);
@@ -67,9 +68,8 @@ static int add(struct change *c, const char *name, int64_t number)
 	json_object_set_new(r.result, "version", json_integer(number));
 	if (!cli_json(cli, &r))
 		fprintf(cli->io->out,
-			"%s@%d is a copy of %s; make a guest of it with: domus template instance "
-			"%s "
-			"NEW\n",
+			"%s@%d is a copy of %s; create a guest from it with `domus template "
+			"instance %s NEW`\n",
 			name, (int)number, c->name, name);
 	return 0;
 }
@@ -129,7 +129,7 @@ static int define_instance(struct change *c, const struct chosen_template *t)
 
 	if (ret == 0 && !cli_json(c->cli, &r))
 		fprintf(c->cli->io->out,
-			"%s is an instance of %s; start it with: domus guest start %s\n", name,
+			"%s is an instance of %s; start it with `domus guest start %s`\n", name,
 			t->title, name);
 	return ret;
 }
@@ -176,7 +176,7 @@ static int ask(struct cli *cli, const struct chosen_template *t)
 	if (cli_agrees(cli, SAY("Delete ", t->named ? "" : "each version of ", what,
 				" with its disks?")))
 		return 0;
-	return cli_error(cli, EXIT_REFUSED, "template delete: %s stays", cli->args[0]);
+	return cli_error(cli, EXIT_REFUSED, "template delete: cancelled; %s stays", cli->args[0]);
 }
 
 /* Its own copies go, and a cloud-init seed that nothing reads any more. */
@@ -209,7 +209,7 @@ static int delete_volumes(struct cli *cli, const struct chosen_template *t)
 				ret = delete_volume(cli, used) ?: ret;
 	if (ret)
 		cli_error(cli, 0,
-			  "%s is deleted, but not all of its volumes: see: domus volume list",
+			  "%s is deleted, but not all of its volumes; see `domus volume list`",
 			  cli->args[0]);
 	return ret;
 }
@@ -244,22 +244,22 @@ static int run_script(struct cli *cli)
 }
 
 const struct cli_verb cli_template_verbs[] = {
-	{ "list", "", 0, 0, OPT(CURRENT), "all templates", template_list, 0 },
-	{ "show", "TEMPLATE[@VERSION]", 1, 1, OPT(CURRENT), "its versions, notes and instances",
-	  template_show, 0 },
+	{ "list", "", 0, 0, OPT(CURRENT), "list all templates", template_list, 0 },
+	{ "show", "TEMPLATE[@VERSION]", 1, 1, OPT(CURRENT),
+	  "show its versions, notes and instances", template_show, 0 },
 	{ "create", "TEMPLATE GUEST", 2, 2, OPT(NOTE) | OPT(SNAPSHOT),
 	  "copy a stopped guest into a template, or into its next version", run_create, 0 },
 	{ "define", "TEMPLATE[@VERSION] FILE|-", 2, 2, OPT(NOTE),
-	  "make a version of a definition and of the volumes that it names", run_define, 0 },
+	  "create a version from a definition and its volumes", run_define, 0 },
 	{ "instance", "TEMPLATE[@VERSION] NEW [KEY=VALUE...]", 2, -1, OPT(THIN),
-	  "a new guest of it, with an identity of its own", run_instance, 0 },
-	{ "diff", "TEMPLATE [FROM [TO]]", 1, 3, OPT(CURRENT), "what differs between two versions",
-	  template_diff, 0 },
+	  "create a guest from the template", run_instance, 0 },
+	{ "diff", "TEMPLATE [FROM [TO]]", 1, 3, OPT(CURRENT), "compare two versions", template_diff,
+	  0 },
 	{ "rollback", "TEMPLATE [VERSION]", 1, 2, 0,
-	  "new instances get the version before, or that one", run_rollback, 0 },
+	  "use the previous version, or that one, for new instances", run_rollback, 0 },
 	{ "delete", "TEMPLATE[@VERSION]", 1, 1, OPT(YES),
 	  "delete all versions, or one, with the disks", run_delete, 0 },
-	{ "script", "", 0, 0, 0, "run its output in a guest, so that copies renew their identity",
+	{ "script", "", 0, 0, 0, "print a script that lets a guest's clones renew their identity",
 	  run_script, 0 },
 	{ 0 }
 };

@@ -56,7 +56,7 @@ int template_turn(struct cli *cli, struct chosen_template *t, const char *word)
 		return 0;
 	}
 	return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
-			 "template %s has no version \"%s\": see: domus template show %s", name,
+			 "template %s has no version \"%s\"; see `domus template show %s`", name,
 			 word, name);
 }
 
@@ -86,8 +86,8 @@ int template_choose(struct cli *cli, const char *word, struct chosen_template *t
 	t->whole = json_array_get(t->reply.result, 0);
 	if (!t->whole)
 		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
-				 "there is no template %s: see: domus template list, or make it "
-				 "with: domus template create %s GUEST",
+				 "there is no template %s; see `domus template list`, or run "
+				 "`domus template create %s GUEST`",
 				 name, name);
 	t->named = at;
 	return template_turn(cli, t, at ? at + 1 : NUM(cli_int(t->whole, "current")));

@@ -42,7 +42,7 @@ static void show_templates(struct cli *cli, const json_t *list)
 	if (i)
 		text_table_print(&t, cli->io->out);
 	else
-		fputs("no templates: make one with: domus template create NAME GUEST\n",
+		fputs("no templates; create one with `domus template create NAME GUEST`\n",
 		      cli->io->out);
 	text_table_free(&t);
 }
@@ -207,7 +207,7 @@ static void print_diff(struct cli *cli, const struct chosen_template *t, const j
 	buf_str(&lines, lines.len ? "" : "nothing in the definition\n");
 	machine_lines(cli, "changed", &lines);
 	machine_lines(cli, "notes", &notes);
-	fputs("what the disks hold is not compared\n", cli->io->out);
+	fputs("the disks' contents are not compared\n", cli->io->out);
 }
 
 /* TEMPLATE [FROM [TO]], where TEMPLATE@VERSION stands for TO alone, and else for FROM. */

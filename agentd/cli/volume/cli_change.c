@@ -5,6 +5,7 @@
 #include "cli/guest/guest_verbs.h"
 #include "cli/show.h"
 #include "volume.h"
+#include "policy/text.h"
 
 #include "base/mem.h"
 #include "base/url.h"
@@ -53,13 +54,13 @@ int volume_run_resize(struct cli *cli)
 	if (ret)
 		return ret;
 	if (text_parse_bytes(cli->args[1], &size) < 0 || size > INT64_MAX)
-		return cli_error(cli, EXIT_USAGE, "volume resize: size %s: the new size is wanted, as in 20G", cli->args[1]);
+		return cli_error(cli, EXIT_USAGE, "volume resize: %s: expected the new size, as in 20G", cli->args[1]);
 	if ((ret = cli_connect(cli)))
 		return ret;
 	params = volume_params(&v);
 	json_object_set_new(params, "size", json_integer((json_int_t)size));
 	return volume_order(cli, METHOD_VOLUME_RESIZE, params, &v,
-			    has_saved_guest(cli, &v) ? "is larger now, so the saved memory of its guest is deleted" : "is larger now", volume_change_look);
+			    SAY("resized @ to ", cli->args[1], has_saved_guest(cli, &v) ? ", and deleted the saved memory of its guest" : ""), volume_change_look);
 }
 
 int volume_run_rename(struct cli *cli)
@@ -72,7 +73,7 @@ int volume_run_rename(struct cli *cli)
 		return ret;
 	params = volume_params(&v);
 	json_object_set_new(params, "to", json_string(cli->args[1]));
-	return volume_order(cli, METHOD_VOLUME_RENAME, params, &v, "has its new name", volume_change_look);
+	return volume_order(cli, METHOD_VOLUME_RENAME, params, &v, SAY("renamed @ to ", cli->args[1]), volume_change_look);
 }
 
 int volume_run_clone(struct cli *cli)
@@ -99,7 +100,7 @@ int volume_run_clone(struct cli *cli)
 	if (cli_flag(cli, OPT_THIN))
 		json_object_set_new(params, "thin", json_true());
 	volume_add_format(cli, params);
-	return volume_order(cli, METHOD_VOLUME_CLONE, params, &v, "is ready", volume_create_look);
+	return volume_order(cli, METHOD_VOLUME_CLONE, params, &v, SAY("cloned ", from.pool, "/", from.name, " to @"), volume_create_look);
 }
 
 /* A volume that was being made is deleted; one that was exported stays. */
@@ -116,7 +117,7 @@ int volume_run_cancel(struct cli *cli)
 	struct volume_name v;
 	int ret = volume_name_in(cli, cli->args[0], &v);
 
-	return ret ? ret : volume_order(cli, METHOD_VOLUME_CANCEL, volume_params(&v), &v, "is given up", cancel_look);
+	return ret ? ret : volume_order(cli, METHOD_VOLUME_CANCEL, volume_params(&v), &v, "cancelled the operation on @", cancel_look);
 }
 
 /* ---- snapshots ---- */
@@ -187,34 +188,36 @@ static int snapshot(struct cli *cli, enum method method, const char *done)
 		return ret;
 	params = volume_params(&v);
 	json_object_set_new(params, "snapshot", json_string(cli->args[1]));
-	if (method == METHOD_SNAPSHOT_REVERT && has_saved_guest(cli, &v))
-		done = "is reverted, so the saved memory of its guest is deleted";
-	return volume_order(cli, method, params, &v, done, volume_change_look);
+	if (method == METHOD_SNAPSHOT_REVERT)
+		return volume_order(cli, method, params, &v,
+				    SAY(done, " @ to \"", cli->args[1], has_saved_guest(cli, &v) ? "\", and deleted the saved memory of its guest" : "\""),
+				    volume_change_look);
+	return volume_order(cli, method, params, &v, SAY(done, " snapshot \"", cli->args[1], "\" of @"), volume_change_look);
 }
 
 static int run_take(struct cli *cli)
 {
 	if (cli_flag(cli, OPT_WITH_MEMORY))
 		return guest_save(cli);
-	return snapshot(cli, METHOD_SNAPSHOT_CREATE, "is kept");
+	return snapshot(cli, METHOD_SNAPSHOT_CREATE, "created");
 }
 
 static int run_forget(struct cli *cli)
 {
-	return snapshot(cli, METHOD_SNAPSHOT_DELETE, "is rid of that snapshot");
+	return snapshot(cli, METHOD_SNAPSHOT_DELETE, "deleted");
 }
 
 static int run_revert(struct cli *cli)
 {
-	return snapshot(cli, METHOD_SNAPSHOT_REVERT, "is as it was");
+	return snapshot(cli, METHOD_SNAPSHOT_REVERT, "reverted");
 }
 
 #define WHOSE "GUEST|POOL/VOLUME"
 const struct cli_verb cli_snapshot_verbs[] = {
-	{ "list", "[" WHOSE "]", 0, 1, OPT(CURRENT), "what was kept, and when", run_list, 0 },
-	{ "create", WHOSE " NAME", 2, 2, OPT(NO_WAIT) | OPT(WITH_MEMORY), "keep what its disks hold at this moment", run_take, 0 },
+	{ "list", "[" WHOSE "]", 0, 1, OPT(CURRENT), "list snapshots", run_list, 0 },
+	{ "create", WHOSE " NAME", 2, 2, OPT(NO_WAIT) | OPT(WITH_MEMORY), "create a snapshot", run_take, 0 },
 	{ "delete", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "delete a snapshot", run_forget, 0 },
-	{ "revert", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "put disks and definition back to a snapshot; later writes are lost", run_revert, 0 },
+	{ "revert", WHOSE " NAME", 2, 2, OPT(NO_WAIT), "revert disks and definition to a snapshot; later writes are lost", run_revert, 0 },
 	{ 0 }
 };
 
@@ -226,7 +229,7 @@ static int full_path(struct cli *cli, const char *path, char *ret, size_t size)
 	char here[1024] = "";
 
 	if (path[0] != '/' && !getcwd(here, sizeof(here)))
-		return cli_error(cli, EXIT_USAGE, "image: this folder has no name: give the whole path");
+		return cli_error(cli, EXIT_USAGE, "image: the current directory is unknown; give an absolute path");
 	if ((size_t)snprintf(ret, size, "%s%s%s", here, path[0] == '/' ? "" : "/", path) >= size)
 		return cli_error(cli, EXIT_USAGE, "image: %s: the path is too long", path);
 	return 0;
@@ -244,13 +247,13 @@ static int run_import(struct cli *cli)
 	if (ret)
 		return ret;
 	if (!url_is(cli->args[0]) && access(path, F_OK) < 0 && errno == ENOENT)
-		return cli_error(cli, reply_exit_code(REPLY_FAILED), "image import: %s: this node has no such file: correct the name, or copy the file here", path);
+		return cli_error(cli, reply_exit_code(REPLY_FAILED), "image import: %s: this node has no such file; correct the name, or copy the file here", path);
 	params = volume_params(&v);
 	json_object_set_new(params, "path", json_string(url_is(cli->args[0]) ? cli->args[0] : path));
 	volume_add_format(cli, params);
 	if (cli_flag(cli, OPT_SHA256))
 		json_object_set_new(params, "sha256", json_string(cli->options[OPT_SHA256]));
-	return volume_order(cli, METHOD_IMAGE_IMPORT, params, &v, "is ready", volume_create_look);
+	return volume_order(cli, METHOD_IMAGE_IMPORT, params, &v, "imported the image as volume @", volume_create_look);
 }
 
 static int run_export(struct cli *cli)
@@ -267,14 +270,14 @@ static int run_export(struct cli *cli)
 	params = volume_params(&v);
 	json_object_set_new(params, "path", json_string(path));
 	volume_add_format(cli, params);
-	return volume_order(cli, METHOD_IMAGE_EXPORT, params, &v, "is exported", volume_change_look);
+	return volume_order(cli, METHOD_IMAGE_EXPORT, params, &v, SAY("exported @ to ", path), volume_change_look);
 }
 
 const struct cli_verb cli_image_verbs[] = {
-	{ "import", "FILE|URL [POOL/]NAME", 2, 2, OPT(NO_WAIT) | OPT(FORMAT) | OPT(SHA256), "a new volume from a disk image that this node sees",
+	{ "import", "FILE|URL [POOL/]NAME", 2, 2, OPT(NO_WAIT) | OPT(FORMAT) | OPT(SHA256), "create a volume from a disk image",
 	  run_import, 0 },
-	{ "describe", "FILE [POOL/]NAME", 2, 2, OPT(MACHINE) | OPT(VERBOSE), "a specification from the .ovf or .ova of that volume's image", image_run_describe, 0 },
-	{ "export", "[POOL/]NAME FILE", 2, 2, OPT(NO_WAIT) | OPT(FORMAT), "a disk image on this node from a volume", run_export, 0 },
+	{ "describe", "FILE [POOL/]NAME", 2, 2, OPT(MACHINE) | OPT(VERBOSE), "print a definition from an .ovf or .ova, with that volume as its disk", image_run_describe, 0 },
+	{ "export", "[POOL/]NAME FILE", 2, 2, OPT(NO_WAIT) | OPT(FORMAT), "write a volume to a disk image on this node", run_export, 0 },
 	{ 0 }
 };
 
@@ -293,7 +296,7 @@ int volume_run_show(struct cli *cli)
 	ret = cli_call_filtered(cli, METHOD_VOLUME_LIST, volume_params(&v), &r);
 	volume = ret ? NULL : volume_find(r.result, &v);
 	if (ret == 0 && !volume)
-		ret = cli_error(cli, 3, "volume show: there is no volume %s/%s: see 'domus volume list'", v.pool, v.name);
+		ret = cli_error(cli, 3, "volume show: there is no volume %s/%s; see `domus volume list`", v.pool, v.name);
 	if (ret == 0 && cli_flag(cli, OPT_JSON)) {
 		cli_print_json(cli, &r, volume);
 	} else if (ret == 0) {
@@ -311,7 +314,7 @@ int volume_run_show(struct cli *cli)
 		show_line(cli, "access", buf_cstr(&access));
 		volume_guests_out(&guests, volume);
 		show_line(cli, "guest", buf_cstr(&guests));
-		show_line(cli, "thin copy of", cli_str(volume, "base"));
+		show_line(cli, "linked clone of", cli_str(volume, "base"));
 		if (json_array_size(json_object_get(volume, "snapshots")))
 			show_snapshots(cli, r.result, &v, NULL, r.now_us);
 		show_index(cli, &r);

@@ -2,6 +2,7 @@
  * domus volume and domus pool: the guests' disks and where they are kept. */
 #include "cli/show.h"
 #include "volume.h"
+#include "policy/text.h"
 
 #include "base/mem.h"
 #include "cli/text.h"
@@ -104,7 +105,7 @@ enum verdict volume_create_look(struct follow *f, const struct reply *r, struct 
 		return FOLLOW_DONE;
 	if (!volume || strcmp(state, "failed") == 0) {
 		buf_printf(text, "%s: %s", f->name,
-			   volume ? cli_str(volume, "reason") : "it is gone again");
+			   volume ? cli_str(volume, "reason") : "it was removed again");
 		return FOLLOW_FAILED;
 	}
 	buf_printf(text, "%s: ", f->name);
@@ -141,6 +142,15 @@ static int follow_volume(struct follow *f, const struct volume_name *v, struct r
 	return cli_call(f->cli, METHOD_VOLUME_LIST, NULL, ret);
 }
 
+static struct line result_of(const char *text, const struct volume_name *v)
+{
+	int before = (int)strcspn(text, "@");
+	struct line result;
+
+	snprintf(result.text, sizeof(result.text), "%.*s%s/%s%s", before, text, v->pool, v->name, text + before + 1);
+	return result;
+}
+
 int volume_order(struct cli *cli, enum method method, json_t *params, struct volume_name *v, const char *done,
 		 volume_look_fn *look)
 {
@@ -164,8 +174,7 @@ int volume_order(struct cli *cli, enum method method, json_t *params, struct vol
 
 		cli_print_json(cli, &r, volume ? volume : r.result);
 	} else if (ret == 0) {
-		fprintf(cli->io->out, "%s/%s %s\n", v->pool, v->name,
-			cli_flag(cli, OPT_NO_WAIT) ? "is ordered" : done);
+		cli_say(cli, "%s", result_of(cli_flag(cli, OPT_NO_WAIT) ? "requested; see `domus volume show @`" : done, v).text);
 	}
 	reply_clear(&r);
 	return ret;
@@ -183,7 +192,7 @@ static int run_create(struct cli *cli)
 	if (text_parse_bytes(cli->args[1], &size) < 0 || size > INT64_MAX)
 		return cli_error(
 			cli, EXIT_USAGE,
-			"volume create: size %s: a number with K, M, G or T is wanted, as in 10G",
+			"volume create: size %s: expected a number with K, M, G or T, as in 10G",
 			cli->args[1]);
 	params = json_pack("{s:s, s:s, s:I}", "pool", v.pool, "name", v.name, "size", (json_int_t)size);
 	volume_add_format(cli, params);
@@ -191,7 +200,7 @@ static int run_create(struct cli *cli)
 		json_object_set_new(params, "sparse", json_true());
 	if (cli_flag(cli, OPT_SHARED))
 		json_object_set_new(params, "shared", json_true());
-	return volume_order(cli, METHOD_VOLUME_CREATE, params, &v, "is ready", volume_create_look);
+	return volume_order(cli, METHOD_VOLUME_CREATE, params, &v, "created volume @", volume_create_look);
 }
 
 static int run_delete(struct cli *cli)
@@ -205,35 +214,33 @@ static int run_delete(struct cli *cli)
 	params = volume_params(&v);
 	if (cli_flag(cli, OPT_ZERO) || cli_flag(cli, OPT_DISCARD))
 		json_object_set_new(params, "wipe", json_string(cli_flag(cli, OPT_ZERO) ? "zero" : "discard"));
-	return volume_order(cli, METHOD_VOLUME_DELETE, params, &v, "is deleted", volume_delete_look);
+	return volume_order(cli, METHOD_VOLUME_DELETE, params, &v, "deleted volume @", volume_delete_look);
 }
 
 static int order_record(struct cli *cli, enum method method, const char *said)
 {
 	struct volume_name v;
 	json_t *params;
-	char done[200];
 	int ret = volume_name_in(cli, cli->args[0], &v);
 
 	if (ret)
 		return ret;
-	snprintf(done, sizeof(done), "%s/%s %s", v.pool, v.name, said);
 	params = volume_params(&v);
 	if (cli_flag(cli, OPT_SHARED))
 		json_object_set_new(params, "shared", json_true());
 	if (cli_flag(cli, OPT_FORMAT) && !strcmp(cli->options[OPT_FORMAT], "iso"))
 		volume_add_format(cli, params);
-	return cli_order(cli, method, params, done);
+	return cli_order(cli, method, params, result_of(said, &v).text);
 }
 
 static int run_adopt(struct cli *cli)
 {
-	return order_record(cli, METHOD_VOLUME_ADOPT, "is a volume of this cluster now");
+	return order_record(cli, METHOD_VOLUME_ADOPT, "adopted volume @");
 }
 
 static int run_forget(struct cli *cli)
 {
-	return order_record(cli, METHOD_VOLUME_FORGET, "is forgotten; what lies there is kept");
+	return order_record(cli, METHOD_VOLUME_FORGET, "unregistered volume @; its data stays in the pool");
 }
 
 static void show_volumes(struct cli *cli, const json_t *list)
@@ -308,7 +315,7 @@ static void show_pools(struct cli *cli, const json_t *list)
 	if (i)
 		text_table_print(&t, cli->io->out);
 	else
-		fputs("no pools: make one with: domus pool create default /PATH\n", cli->io->out);
+		fputs("no pools; create one with `domus pool create default /PATH`\n", cli->io->out);
 	text_table_free(&t);
 }
 
@@ -333,18 +340,18 @@ static int run_list(struct cli *cli)
 }
 
 const struct cli_verb cli_volume_verbs[] = {
-	{ "list", "", 0, 0, OPT(CURRENT), "all volumes and who uses them", run_list, 0 },
-	{ "show", "[POOL/]NAME", 1, 1, OPT(CURRENT), "all about one, its snapshots too", volume_run_show, 0 },
+	{ "list", "", 0, 0, OPT(CURRENT), "list all volumes and their guests", run_list, 0 },
+	{ "show", "[POOL/]NAME", 1, 1, OPT(CURRENT), "show one volume with its snapshots", volume_run_show, 0 },
 	{ "create", "[POOL/]NAME SIZE", 2, 2, OPT(NO_WAIT) | OPT(FORMAT) | OPT(SPARSE) | OPT(SHARED),
-	  "a new, empty volume; SIZE as 10G, 512M", run_create, 0 },
-	{ "resize", "[POOL/]NAME SIZE", 2, 2, OPT(NO_WAIT), "make it larger, while its guest runs too", volume_run_resize, 0 },
-	{ "rename", "[POOL/]NAME NEW", 2, 2, OPT(NO_WAIT), "give it another name", volume_run_rename, 0 },
-	{ "clone", "[POOL/]NAME [POOL/]NEW", 2, 2, OPT(NO_WAIT) | OPT(FORMAT) | OPT(THIN) | OPT(SNAPSHOT), "a copy, in the same pool or another",
+	  "create an empty volume; SIZE as 10G, 512M", run_create, 0 },
+	{ "resize", "[POOL/]NAME SIZE", 2, 2, OPT(NO_WAIT), "grow a volume, also while its guest runs", volume_run_resize, 0 },
+	{ "rename", "[POOL/]NAME NEW", 2, 2, OPT(NO_WAIT), "rename a volume", volume_run_rename, 0 },
+	{ "clone", "[POOL/]NAME [POOL/]NEW", 2, 2, OPT(NO_WAIT) | OPT(FORMAT) | OPT(THIN) | OPT(SNAPSHOT), "clone a volume, within its pool or to another",
 	  volume_run_clone, 0 },
-	{ "cancel", "[POOL/]NAME", 1, 1, OPT(NO_WAIT), "give up a copy, a snapshot, an import or an export", volume_run_cancel, 0 },
-	{ "adopt", "[POOL/]NAME", 1, 1, OPT(SHARED) | OPT(FORMAT), "take in what lies in the pool already; --format iso: as a CD", run_adopt, 0 },
-	{ "forget", "[POOL/]NAME", 1, 1, 0, "forget a volume, and keep its data in the pool", run_forget, 0 },
-	{ "delete", "[POOL/]NAME", 1, 1, OPT(NO_WAIT) | OPT(ZERO) | OPT(DISCARD), "destroy a volume and what is on it",
+	{ "cancel", "[POOL/]NAME", 1, 1, OPT(NO_WAIT), "cancel a clone, a snapshot, an import or an export", volume_run_cancel, 0 },
+	{ "adopt", "[POOL/]NAME", 1, 1, OPT(SHARED) | OPT(FORMAT), "register a disk that is already in the pool; --format iso: as a CD", run_adopt, 0 },
+	{ "forget", "[POOL/]NAME", 1, 1, 0, "unregister a volume, and keep its data in the pool", run_forget, 0 },
+	{ "delete", "[POOL/]NAME", 1, 1, OPT(NO_WAIT) | OPT(ZERO) | OPT(DISCARD), "delete a volume and its data",
 	  run_delete, 0 },
 	{ 0 }
 };
@@ -365,9 +372,9 @@ int pool_place_in(struct cli *cli, const char **ret_backend, const char **ret_pa
 			places++;
 		}
 	if (places != 1)
-		return cli_error(cli, EXIT_USAGE, "pool create: one place is wanted: a folder's path, or --lvm, --drbd, --nbd or --iscsi with theirs");
+		return cli_error(cli, EXIT_USAGE, "pool create: expected either a directory, or one of --lvm, --drbd, --nbd and --iscsi");
 	if (cli_flag(cli, OPT_RESERVATIONS) && !cli_flag(cli, OPT_LVM))
-		return cli_error(cli, EXIT_USAGE, "pool create: --reservations goes with --lvm");
+		return cli_error(cli, EXIT_USAGE, "pool create: --reservations needs --lvm");
 	*ret_backend = cli_flag(cli, OPT_RESERVATIONS) ? "lvm-reserved" : backend;
 	*ret_path = path;
 	return 0;
@@ -381,7 +388,7 @@ static int run_pool_create(struct cli *cli)
 
 	if (ret)
 		return ret;
-	snprintf(done, sizeof(done), "pool %s is there", cli->args[0]);
+	snprintf(done, sizeof(done), "created pool %s", cli->args[0]);
 	return cli_order(cli, METHOD_POOL_CREATE,
 			 json_pack("{s:s, s:s, s:s*}", "name", cli->args[0], "path", path, "backend", backend),
 			 done);
@@ -391,7 +398,7 @@ static int run_pool_delete(struct cli *cli)
 {
 	char done[160];
 
-	snprintf(done, sizeof(done), "pool %s is no more; its folder is kept", cli->args[0]);
+	snprintf(done, sizeof(done), "removed pool %s; its directory is kept", cli->args[0]);
 	return cli_order(cli, METHOD_POOL_DELETE, json_pack("{s:s}", "name", cli->args[0]), done);
 }
 
@@ -409,7 +416,7 @@ static int run_pool_show(struct cli *cli)
 
 	pool = ret ? NULL : cli_member(r.result, "name", cli->args[0]);
 	if (ret == 0 && !pool)
-		ret = cli_error(cli, 3, "pool show: there is no pool %s: see 'domus pool list'", cli->args[0]);
+		ret = cli_error(cli, 3, "pool show: there is no pool %s; see `domus pool list`", cli->args[0]);
 	if (ret == 0 && cli_flag(cli, OPT_JSON)) {
 		cli_print_json(cli, &r, pool);
 	} else if (ret == 0) {
@@ -441,10 +448,10 @@ static int run_pool_check(struct cli *cli)
 	static const struct {
 		const char *key, *what;
 	} finds[] = {
-		{ "missing", "is not there" },
+		{ "missing", "is missing" },
 		{ "smaller", "is smaller than it should be" },
-		{ "larger", "is larger than the ledger says: resize it to that" },
-		{ "strange", "is there, and no volume of this cluster" },
+		{ "larger", "is larger than recorded; resize it to that size" },
+		{ "strange", "exists, but is not a volume of this cluster" },
 	};
 	struct reply r;
 	size_t wrong = 0;
@@ -455,7 +462,7 @@ static int run_pool_check(struct cli *cli)
 	if (ret == 0 && !cli_json(cli, &r)) {
 		for (size_t i = 0; i < ARRAY_SIZE(finds); i++)
 			tell_names(cli, r.result, finds[i].key, finds[i].what);
-		tell_names(cli, r.result, "elsewhere", "lies on another node's disk, and is not checked here");
+		tell_names(cli, r.result, "elsewhere", "is on another node's local storage, and is not checked here");
 		fprintf(cli->io->out, "%" PRIi64 " volumes seen from %s%s\n", cli_int(r.result, "volumes"), cli_str(r.result, "node"),
 			wrong ? "" : ", all as they should be");
 	}
@@ -464,12 +471,12 @@ static int run_pool_check(struct cli *cli)
 }
 
 const struct cli_verb cli_pool_verbs[] = {
-	{ "list", "", 0, 0, OPT(CURRENT), "all pools, and how full they are", run_pool_list, 0 },
-	{ "show", "POOL", 1, 1, OPT(CURRENT), "one pool", run_pool_show, 0 },
-	{ "check", "POOL", 1, 1, 0, "whether what lies there is what the ledger says", run_pool_check, 0 },
-	{ "create", "NAME [PATH]", 1, 2, OPT(LVM) | OPT(RESERVATIONS) | OPT(DRBD) | OPT(NBD) | OPT(ISCSI), "a pool of files in a folder that all nodes see, of logical volumes, or of a server's disks",
+	{ "list", "", 0, 0, OPT(CURRENT), "list all pools and their usage", run_pool_list, 0 },
+	{ "show", "POOL", 1, 1, OPT(CURRENT), "show one pool", run_pool_show, 0 },
+	{ "check", "POOL", 1, 1, 0, "compare the pool's contents with the cluster's records", run_pool_check, 0 },
+	{ "create", "NAME [PATH]", 1, 2, OPT(LVM) | OPT(RESERVATIONS) | OPT(DRBD) | OPT(NBD) | OPT(ISCSI), "create a pool: a directory, LVM, DRBD, NBD or iSCSI",
 	  run_pool_create, 0 },
 	{ "accept", "POOL", 1, 1, OPT(YES), "use this node's empty directory for the pool", pool_run_accept, 0 },
-	{ "delete", "POOL", 1, 1, 0, "forget a pool that has no volumes", run_pool_delete, 0 },
+	{ "delete", "POOL", 1, 1, 0, "remove a pool that has no volumes", run_pool_delete, 0 },
 	{ 0 }
 };

@@ -89,7 +89,7 @@ static void print_result(const struct request *q, const json_t *after)
 	FILE *out = q->cli->io->out;
 
 	if (cli_flag(q->cli, OPT_NO_WAIT))
-		fprintf(out, "%s is ordered\n", q->guest);
+		fprintf(out, "%s is requested\n", q->guest);
 	else if (q->method == METHOD_SNAPSHOT_REVERT)
 		fprintf(out, "reverted %s to \"%s\"\n", q->guest, q->name);
 	else

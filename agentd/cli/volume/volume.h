@@ -19,7 +19,7 @@ typedef enum verdict volume_look_fn(struct follow *f, const struct reply *r, str
 /* Until it is ready, or nothing is done to it any more. */
 volume_look_fn volume_create_look, volume_change_look, volume_delete_look;
 
-/* Orders, and follows until @look is content unless --no-wait. Prints "POOL/NAME @done", or the volume with --json. */
+/* Orders, and follows until @look is content unless --no-wait. Prints @done with POOL/NAME for its "@", or the volume with --json. */
 int volume_order(struct cli *cli, enum method method, json_t *params, struct volume_name *v, const char *done, volume_look_fn *look);
 
 /* "ready, volume-resize 42 %", "failed: why" */

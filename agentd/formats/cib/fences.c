@@ -120,7 +120,7 @@ void fences_add(struct import *im, xmlNode *device)
 	else if (value_in(cib_value(cib_meta(im, device, "target-role")), "Stopped"))
 		why = "the device is disabled";
 	else if (!json_object_size(hosts))
-		why = "the device names no nodes: see domus fence set";
+		why = "the device names no nodes; see `domus fence set`";
 	if (why)
 		report_difference(im, cib_take(device), "%s is left out: %s", agent, why);
 	else
@@ -141,9 +141,9 @@ void fences_finish(struct import *im)
 			report_difference(
 				im, e,
 				"the node has several fence devices or outlets, and "
-				"no level says which belong together: see domus fence add");
+				"no level says which belong together; see `domus fence add`");
 		else
 			report_difference(im, e,
-					  "the node gets no fence device: see domus fence set");
+					  "the node gets no fence device; see `domus fence set`");
 	}
 }

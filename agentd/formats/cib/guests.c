@@ -124,8 +124,8 @@ static void take_source(struct import *im, struct import_guest *g, const json_t 
 
 	if (!strcmp(jsonr_str(source, "list"), "cdroms")) {
 		json_object_clear(drive);
-		report_difference(im, g->primitive, "CD drive %zu is empty: see domus guest media",
-				  index + 1);
+		report_difference(im, g->primitive,
+				  "CD drive %zu is empty; see `domus guest media`", index + 1);
 		return;
 	}
 	if (spec_name_ok(volume))

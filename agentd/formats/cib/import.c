@@ -39,7 +39,7 @@ static void add_properties(struct import *im)
 	if (strategy)
 		report_difference(im, strategy,
 				  "Domus always spreads guests by load and counts memory; "
-				  "processors count only with an overcommit rule");
+				  "CPUs count only with an overcommit rule");
 	if (n > 0)
 		report_rule(im, limit, "migrate at most %lld per node", n);
 	if (limit)

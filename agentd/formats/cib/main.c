@@ -32,7 +32,7 @@ int main(int argc, char **argv)
 	struct err err;
 
 	if (argc < 3 || argc > 4 || (strcmp(argv[1], "text") && strcmp(argv[1], "json")))
-		return fail(EXIT_USAGE, "only domus calls domus-import: see domus(8)");
+		return fail(EXIT_USAGE, "only domus calls domus-import; see domus(8)");
 	if (import_pacemaker(argv[2], &result, &err) < 0)
 		return fail(EXIT_USAGE, err.text);
 	if (argc == 4 && output_save(result, argv[3], &err) < 0)

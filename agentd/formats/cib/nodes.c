@@ -26,9 +26,9 @@ static const char *why_no_fact(const struct import_node *n, const xmlNode *pair)
 
 	if (xml_is(pair->parent, "utilization") &&
 	    value_in(name, "cpu memory hv_memory host_memory"))
-		return "Domus measures a node's memory and processors itself";
+		return "Domus measures a node's memory and CPUs itself";
 	if (value_in(name, "maintenance"))
-		return "Domus has maintenance for the whole cluster only: see domus disarm";
+		return "Domus has maintenance for the whole cluster only; see `domus disarm`";
 	if (strcasestr(name, "pass") || strcasestr(name, "secret") || strcasestr(name, "token"))
 		return "the value may be a secret";
 	return fact_find(&n->facts, name) ? "an attribute of the node has that name" : NULL;

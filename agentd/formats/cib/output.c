@@ -38,10 +38,10 @@ void output_print(const json_t *result, struct buf *out)
 
 	for (size_t i = 0; (item = json_array_get(files, i)); i++)
 		buf_printf(out, "# %s\n%s\n", text_of(item, "name"), text_of(item, "text"));
-	buf_str(out,
-		"# Commands: read the list below, and stop the guests in Pacemaker first.\n"
-		"# Run them in the folder with the files above. policy apply replaces all rules:\n"
-		"# add those in force to the file first (domus policy show).\n");
+	buf_str(out, "# Commands: read the list below, and stop the guests in Pacemaker first.\n"
+		     "# Run them in the directory with the files above. policy apply replaces all "
+		     "rules:\n"
+		     "# add those in force to the file first (domus policy show).\n");
 	for (size_t i = 0; (item = json_array_get(commands, i)); i++)
 		buf_printf(out, "%s\n", json_string_value(item));
 	buf_printf(out, "\n# What differs or has no equivalent: %zu\n",

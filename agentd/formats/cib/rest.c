@@ -16,7 +16,7 @@ static const struct {
 	{ "tag", "no translated constraint uses the tag" },
 	{ "fencing-level", "Domus takes a level that names one node, and only translated devices "
 			   "that no earlier level has" },
-	{ "alert", "alert programs of Domus get other input: see domus alert set" },
+	{ "alert", "alert programs of Domus get other input; see `domus alert set`" },
 	{ "bundle", "Domus runs only guests" },
 	{ "stonith-enabled", "Domus always waits for the proof that a lost node is off" },
 	{ "stonith-action", "Domus switches a node off: see --power-on of domus fence set" },
@@ -27,7 +27,7 @@ static const struct {
 	  "Pacemaker keeps that note for itself" },
 	{ "hypervisor migration_transport migrate_options",
 	  "Domus drives QEMU and its migrations itself" },
-	{ "monitor_scripts", "Domus runs no such scripts: see READINESS in domus(8)" },
+	{ "monitor_scripts", "Domus runs no such scripts: see READINESS in domus-guest(5)" },
 	{ "pcmk_delay_base pcmk_delay_max",
 	  "only Pacemaker reads it; see delay of domus fence tune" },
 	{ "failure-timeout", "no translated migration-threshold goes with it" },

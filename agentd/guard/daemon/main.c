@@ -98,13 +98,13 @@ __attribute__((noinline)) static void take_resources(void)
 
 	explicit_bzero(stack, sizeof(stack));
 	if (mlockall(MCL_CURRENT | MCL_FUTURE) < 0)
-		warn("goes on without locked memory");
+		warn("continues without locked memory");
 	if (sched_setscheduler(0, SCHED_RR | SCHED_RESET_ON_FORK, &highest) < 0) {
-		warn("goes on without real-time priority");
+		warn("continues without real-time priority");
 		setpriority(PRIO_PROCESS, 0, PRIO_MIN);
 	}
 	if (!file_write("/proc/self/oom_score_adj", "-1000"))
-		warnx("goes on without protection from the OOM killer");
+		warnx("continues without protection from the OOM killer");
 	getrlimit(RLIMIT_NOFILE, &files);
 	files.rlim_cur = files.rlim_max;
 	setrlimit(RLIMIT_NOFILE, &files);

@@ -94,7 +94,7 @@ static bool check_before_opening(struct attempt *a, bool softdog, int timeout_s)
 	if (!softdog && !strcmp(READ(ATTRIBUTE(a, "identity")), "Software Watchdog"))
 		return REFUSE(a,
 			      "%s is softdog, which a hung kernel can stop: load the board's "
-			      "driver instead, or say domus guard on --softdog",
+			      "driver instead, or run `domus guard on --softdog`",
 			      a->device);
 	if (atoi(READ(ATTRIBUTE(a, "min_timeout"))) > timeout_s)
 		return REFUSE(a, "%s cannot be set to %d s: " OTHER, a->device, timeout_s);

@@ -40,6 +40,6 @@ int given_clean(struct buf *file, struct err *ret_err)
 	if (!strncmp(buf_cstr(file), "\xff\xfe", 2) || !strncmp(buf_cstr(file), "\xfe\xff", 2))
 		convert(file);
 	if (saved_clean(file, NULL) < 0 || strlen(buf_cstr(file)) != file->len)
-		return err_set(ret_err, -EINVAL, "it is no text: save the file as UTF-8");
+		return err_set(ret_err, -EINVAL, "it is not a text file; save it as UTF-8");
 	return file->len ? 0 : err_set(ret_err, -EINVAL, "the file is empty");
 }

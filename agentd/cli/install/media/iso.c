@@ -54,13 +54,13 @@ static int read_head(int fd, struct iso *ret, struct err *ret_err)
 	if (pread(fd, head, HEAD, 0) < 0)
 		return err_set(ret_err, -EINVAL, "%s", strerror(errno));
 	if (memcmp(head + PRIMARY, "\1CD001", 6))
-		return err_set(
-			ret_err, -EINVAL,
-			"it is no ISO: fetch it anew, or unpack it; a disk image needs --image");
+		return err_set(ret_err, -EINVAL,
+			       "it is not an ISO; download it again or unpack it, and use --image "
+			       "for a disk image");
 	if (size < sectors_at(head + SIZE_AT))
 		return err_set(ret_err, -EINVAL,
-			       "it is cut short, with %" PRIi64 " of %" PRIi64
-			       " bytes: fetch it anew",
+			       "it is truncated at %" PRIi64 " of %" PRIi64
+			       " bytes; download it again",
 			       size, sectors_at(head + SIZE_AT));
 	*ret = (struct iso){ 0 };
 	read_catalogue(fd, head, ret);

@@ -33,8 +33,8 @@ int login_set_hostname(struct login *l, const char *name, struct err *ret_err)
 {
 	if (STRCPY(l->hostname, name) < 0 || !matches(name, "^" LABEL "(\\." LABEL ")*$"))
 		return err_set(ret_err, -EINVAL,
-			       "%s is no hostname: give --hostname with up to 63 letters, digits, "
-			       "'-' and '.'",
+			       "%s is not a valid hostname; give --hostname with up to 63 letters, "
+			       "digits, '-' and '.'",
 			       name);
 	return 0;
 }
@@ -158,8 +158,8 @@ int login_add_keys(struct login *l, const char *file, struct err *ret_err)
 		if (!(strstr(line, "---- BEGIN") == line ? add_block(l, &rest, &number)
 							 : add_line(l, line)))
 			return err_set(ret_err, -EINVAL,
-				       "line %zu is no whole public key, such as \"ssh-ed25519 "
-				       "AAAA... name\"",
+				       "line %zu is not a complete public key, such as "
+				       "\"ssh-ed25519 AAAA... name\"",
 				       number);
 	return l->keys.n ? 0 : err_set(ret_err, -EINVAL, "it holds no key");
 }

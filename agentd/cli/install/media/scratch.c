@@ -44,7 +44,7 @@ int scratch_open(struct scratch *s, struct err *ret_err)
 	snprintf(s->folder, sizeof(s->folder), "%s/domus-install-XXXXXX", tmp);
 	if (!mkdtemp(s->folder)) {
 		s->folder[0] = '\0';
-		return err_set(ret_err, -EIO, "cannot make a folder in %s: %s", tmp,
+		return err_set(ret_err, -EIO, "cannot make a directory in %s: %s", tmp,
 			       strerror(errno));
 	}
 	hold_signals(s);

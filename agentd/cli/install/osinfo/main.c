@@ -11,7 +11,7 @@ int main(int argc, char **argv)
 	struct err err;
 
 	if (argc != 4) {
-		fputs("only domus calls domus-osinfo: see domus-install(7)\n", stderr);
+		fputs("only domus calls domus-osinfo; see domus-install(7)\n", stderr);
 		return 2;
 	}
 	systems = systems_load(&err);
