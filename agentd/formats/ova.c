@@ -22,8 +22,8 @@
 	X(read_new) \
 	X(read_support_format_tar) \
 	X(read_open_filename) \
-	X(read_next_header) X(read_data_block) X(read_free) X(entry_pathname) X(entry_filetype) \
-		X(entry_size)
+	X(read_next_header) \
+	X(read_data_block) X(read_free) X(entry_pathname) X(entry_filetype) X(entry_size)
 #define DECLARE(name) __typeof__(archive_##name) *(name);
 #define LOAD(name)    &&(lib->name = dlsym(handle, "archive_" #name))
 
