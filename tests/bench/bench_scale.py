@@ -42,7 +42,10 @@ MEASURES = (    # name, unit, title, aim at the largest size, the size that the 
     ("plan", "ms", "domus plan start", "", 30),
     ("order_cpu", "ms", "the leader's processor time for an order", "", 30),
 )
-IDLE_TITLES = {
+SITE_GUESTS = 1000
+OTHER_TITLES = {
+    "scale.diff_s": (f"domus diff of {SITE_GUESTS} unchanged guests", "<= 2"),
+    "scale.apply_s": ("  domus apply", "<= 2"),
     "scale.idle_corosync_percent": ("corosync's share of a core in an idle cluster", "<= 2"),
     "scale.idle_corosync_advised_percent": (f"  with {ADVISED}", "<= 2"),
     "scale.bare_corosync_percent": ("  without agents", ""),
@@ -132,6 +135,20 @@ def measure_advised(lab: Lab, figures: Figures) -> None:
     measure_corosync(lab, figures, "scale.idle_corosync_advised_percent")
 
 
+def measure_site(lab: Lab, figures: Figures) -> None:
+    """The cluster's own export is compared with it, and applied to it."""
+    lab.up(3)
+    Cluster(lab).form()
+    node = lab.nodes[0]
+    client(node, "fill", 0, SITE_GUESTS)
+    node.exec("domus", "export", "site", "/srv/site", timeout=600)
+    for _ in range(RUNS):
+        for command in ("diff", "apply"):
+            began = time.monotonic()
+            node.exec("domus", command, "/srv/site", timeout=600)
+            figures.add(f"scale.{command}_s", "s", time.monotonic() - began)
+
+
 def add_ratios(figures: Figures) -> None:
     """How much each measure has grown."""
     for name, unit, _, _, small in MEASURES:
@@ -149,7 +166,7 @@ def titles() -> dict[str, tuple[str, str]]:
             rows[f"scale.{name}_{size}_{unit}"] = (f"{title + ':' if size == SIZES[0] else ' '} {size} guests",
                                                    aim if size == SIZES[-1] else "")
         rows[f"scale.{name}_ratio"] = (f"  {SIZES[-1]} by {small}", "")
-    return rows | IDLE_TITLES
+    return rows | OTHER_TITLES
 
 
 def main() -> int:
@@ -158,6 +175,7 @@ def main() -> int:
     try:
         measure(lab, figures)
         measure_advised(lab, figures)
+        measure_site(lab, figures)
     except LabError as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
