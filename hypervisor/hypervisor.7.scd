@@ -62,7 +62,7 @@ There are two drivers: *qemu*, and *sim*, which implements the same contract in 
 :  Killed by the driver, not yet gone.
 :  kill
 
-*kill* is allowed in every state and any number of times. A step that is requested in a state that does not allow it is
+*resize* and *snapshot* are allowed in _created_, _running_, _paused_ and _io-error_. *kill* is allowed in every state and any number of times. A step that is requested in a state that does not allow it is
 refused (EINVAL), and so is a second step while one is in progress (EALREADY); neither changes anything.
 
 # EVENTS
@@ -76,6 +76,12 @@ refused (EINVAL), and so is a second step while one is in progress (EALREADY); n
 *progress*
 	A migration's progress, at most ten times a second.
 
+*receives*
+	On the target: the migration stream has begun.
+
+*objects*
+	The target reports why it cannot take the guest. *failed* or *gone* follows.
+
 *loaded*, *sent*
 	The two halves of a migration's end, on the target and on the source. Both guests are paused now.
 
@@ -86,6 +92,12 @@ refused (EINVAL), and so is a second step while one is in progress (EALREADY); n
 *ready*
 	The guest reports that it is ready, or no longer ready. Only for a guest with an agent port. After a migration the target reports it as soon as the guest
 	runs there.
+
+*fills*
+	An image has nearly filled its block device, or the guest is paused for lack of space.
+
+*ejected*
+	The guest may have ejected a device that it should have. The next *change* plugs it in again.
 
 *lingers*
 	The process has ended, but what it wrote to a storage server may still be in flight, and the kernel cannot stop it. The domain is

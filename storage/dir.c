@@ -83,10 +83,10 @@ static const struct {
 	{ EXIT_EXISTS, -EEXIST, "there is a file of that name already" },
 	{ EXIT_ODD, -EINVAL, "it is not a plain file; look at it and remove it by hand" },
 	{ EXIT_NO_POOL, -ENODEV,
-	  "the directory is not there: create it, or mount what belongs there" },
+	  "the directory is not there: create it, or mount the storage" },
 	{ EXIT_BARE, -ENOMEDIUM, "the directory has no mark and no volumes" },
 	{ EXIT_UNMOUNTED, -ENODEV, "the directory has lost its mark and its volumes; is the share mounted?" },
-	{ EXIT_SHRINKS, -EINVAL, "it is larger than that already, and is never made smaller" },
+	{ EXIT_SHRINKS, -EINVAL, "it is larger than that, and shrinking is not supported" },
 	{ EXIT_NO_SNAP, -ENODATA, "it has no such snapshot" },
 	{ EXIT_SMALLER, -EINVAL, "there is less to copy than there should be: a smaller disk by now, or a snapshot of a larger one: go back to that first" },
 };
@@ -143,7 +143,7 @@ static int tell_absent(const struct job *j, struct err *ret)
 	bool copy = w->op == STORAGE_CREATE;
 	const char *format = copy ? w->from.format : w->stored;
 
-	return err_set(ret, -ENOENT, "%s %s/%s.%s: there is no such file: put it back, or mount what belongs there", copy ? "copy" : op_rows[w->op].what,
+	return err_set(ret, -ENOENT, "%s %s/%s.%s: there is no such file: put it back, or mount the storage", copy ? "copy" : op_rows[w->op].what,
 		       j->dir->path, copy ? w->from.volume : w->volume, *format ? format : "raw or .qcow2");
 }
 

@@ -7,7 +7,7 @@ domus-storage - pools, volumes, snapshots and images, and their safety guarantee
 # DESCRIPTION
 
 A *volume* is a guest's disk. It is stored in a *pool*, which is storage that some or all nodes can reach. The cluster decides which node may
-use a volume, and records that in the ledger (the replicated cluster database). A node opens a volume only with a *ticket*: an access grant that names
+use a volume, and records that in the ledger (the replicated cluster database). A node opens a volume only with a *ticket*: an ownership token that names
 the node and the *epoch* (generation number) of the grant.
 
 A volume is in one of these states:
@@ -20,7 +20,7 @@ A volume is in one of these states:
 	Its owner and the target of a running live migration may open it, or the nodes of several guests; see *SHARED VOLUMES*.
 
 Of two tickets, the one with the higher epoch wins. A node that has seen a newer epoch of a volume refuses older ones.
-A node that uses its ticket too late finds that it is no longer the owner.
+A node with a stale ticket is denied access.
 
 # VOLUMES
 
@@ -63,7 +63,7 @@ A snapshot from an earlier release has no definition; it reverts those of the gu
 - a web page;
 - a file that has neither the format that its name implies nor a partition table.
 
-The image's data must fit into the pool, but its virtual size need not. After a failed import, a new volume may reuse the name.
+The pool needs room for the image's allocated data, not for its virtual size. After a failed import, a new volume may reuse the name.
 
 The node on which you run the command downloads a URL. A URL with a user name and password is refused, because it would appear in logs. Put them into /etc/domus/netrc on that node; see *domus-agentd*(8).
 A token in the URL does appear in logs and in the ledger, so use a short-lived one. Use *--sha256* for downloads without TLS.
@@ -90,7 +90,7 @@ The file system must fence a failed guest by its own means, because Domus fences
 A shared volume is raw. It can be resized, cloned, snapshotted or exported only while none of its guests runs.
 
 All guests on a node use the volume under one ticket, which has the volume's own epoch. The last of them releases it. After the loss of a node,
-its guests start elsewhere only when it is proven off, as always. A volume without *--shared* belongs to one guest, and never has two writers.
+its guests start elsewhere only when it is fenced or confirmed off, as always. A volume without *--shared* belongs to one guest, and never has two writers.
 
 # POOL USAGE
 
@@ -187,7 +187,7 @@ whose filter or devices file excludes a disk does not see the group.
 would overwrite another's changes. Read-only commands (_lvs_, _vgs_) are safe. To change the group by hand, check with *domus volume list* that no volume of the pool is being created,
 deleted or changed, and make sure that nobody requests that meanwhile.
 
-The nodes serialize their own changes: a node holds the cluster's lock on the pool while lvm writes. If that node is lost, requests to the pool wait until it is proven off.
+The nodes serialize their own changes: a node holds the cluster's lock on the pool while lvm writes. If that node is lost, requests to the pool wait until it is fenced or confirmed off.
 
 If _lvmlockd_ manages the group, Domus uses it. Each volume is then activated exclusively, or shared while its guest migrates, and other tools may
 change the group at any time.
@@ -195,7 +195,7 @@ change the group at any time.
 A volume is mapped only on the node that has its ticket, as _/dev/domus/POOL/VOLUME_; _lvs_ shows it as active there. The host does not scan
 its contents, so file systems and volume groups that a guest creates stay private to the guest.
 
-When a ticket ends, the volume is unmapped. A process that still has it open is cut off: its writes fail, and none reaches the disks.
+When the ticket is released, the volume is unmapped. A process that still has it open is cut off: its writes fail, and none reaches the disks.
 The helper _domus-dm_ does this for the agent. Three or more of its processes run for each pool, so that one is always ready.
 
 Twice a minute, each node checks for manually activated volumes of the group, and for disks with failed paths. *domus events* shows when such a condition begins and ends.
@@ -223,9 +223,9 @@ taken from such a node until the node is off, because queued writes could still 
 
 With *--reservations*, the disks themselves lock nodes out, using SCSI-3 persistent reservations. The disks must support them, and the nodes need the package _sg3-utils_ and a _nodeid_ below 65536 in _corosync.conf_.
 
-Each boot of a node registers its own key. Before a volume is used, the keys of all boots that have ended are removed. Their pending writes are aborted, if the disk supports that
+A node registers a new reservation key at each boot. Stale keys of previous boots are removed before a volume is used. Their pending writes are aborted, if the disk supports that
 (PREEMPT AND ABORT). A node that was confirmed off by mistake therefore cannot write to any volume, or to the group's metadata.
-This is an extra safeguard, not a proof: recovery still waits for a fence device or an operator.
+This is an extra safeguard, not a substitute for fencing: recovery still waits for a fence device or an operator.
 
 With multipath, each path needs the key, including a path that was down when the node registered it. multipathd registers the key before it uses such a path, if
 _/etc/multipath.conf_ on each node has this setting. Without it, the volumes cannot be used.
@@ -298,7 +298,7 @@ Without authentication, any host that reaches the server can write to its disks.
 A write that was in flight when a guest's process exited could reach the server later, and overwrite newer data. The node therefore destroys the process's remaining connections before it
 reports the exit. That needs _CONFIG_INET_DIAG_DESTROY_, which Debian's kernel has. Without it, the node waits until the connections close by themselves, which can take minutes; the agent's log names the server.
 
-*These pools cannot cut a node off.* Unmapping has no effect: a process that has a disk open keeps it. Only the tickets, and after the loss of a node
+*These pools provide no I/O fencing.* Unmapping has no effect: a process that has a disk open keeps it. Only the tickets, and after the loss of a node
 the proof that it is off, prevent two nodes from writing to one disk.
 
 # DATA SAFETY
@@ -308,12 +308,12 @@ the proof that it is off, prevent two nodes from writing to one disk.
 |  An agent exits, crashes or is upgraded
 :< Yes. Guests and their disks keep running, and the next agent takes over the same tickets.
 |  A migration fails at any point
-:< Yes. One side runs, and the other can only be terminated.
+:< Yes. The guest runs on the source or on the target; the other instance can never resume.
 |  A node crashes or loses power
-:< Yes. Its guests start elsewhere after it is proven off. Unflushed writes are lost, as on any
+:< Yes. Its guests start elsewhere after it is fenced or confirmed off. Unflushed writes are lost, as on any
    computer that loses power.
 |  A node is isolated from the others but still reaches the directory
-:< Yes, as long as guests are recovered only after a fence device or an operator has proven that node off. A *dir*, *nbd* or *iscsi* pool
+:< Yes, as long as guests are recovered only after that node is fenced or confirmed off. A *dir*, *nbd* or *iscsi* pool
    cannot lock a node out by itself.
 |  An agent or lvm is killed while it changes a volume group
 :< Yes. lvm writes its metadata atomically, and the next agent restarts the unfinished operation.
@@ -330,7 +330,7 @@ the proof that it is off, prevent two nodes from writing to one disk.
 
 # LIMITS
 
-No pool can cut off *another* node that is still writing; that requires a fence device. A pool lists about a thousand volumes, so use
+No pool can cut off *another* node that is still writing; that requires a fence device. A pool supports about 1,000 volumes, so use
 several pools for more. On file systems without preallocation, creating a volume takes as long as writing it.
 
 # SEE ALSO

@@ -96,7 +96,7 @@ void ledger_replay(struct ledger *l, ledger_effects *out)
 	else if (l->log.failed)
 		ledger_alarm(l, &s, ALARM_DISK, l->conf.node,
 			     "the ledger on this node's disk is damaged: it takes no part; remove "
-			     "its state folder and join again");
+			     "its state directory and join again");
 	else if (l->log.base.index > 0)
 		snapshot_restore(l, &s);
 	apply_committed(l, &s);
@@ -383,7 +383,7 @@ int ledger_join(struct ledger *l, bool arbiter, ledger_effects *out, struct err 
 		return err_set(
 			ret_err, -EUCLEAN,
 			"the ledger here contradicts the others': move the state "
-			"folder away, restart the agent and join again");
+			"directory away, restart the agent and join again");
 	self_join(l, arbiter);
 	catchup_start(l, &s);
 	settle(l, &s);

@@ -69,7 +69,7 @@ static void bar_store(struct ledger *l, struct step *s, uint64_t index)
 	catchup_stop(l);
 	ledger_alarm(l, s, ALARM_DIVERGED, l->conf.node,
 		     "entry %" PRIu64 ", committed here, is not the others': this node takes "
-		     "no part any more; keep its state folder for examination, then remove it and "
+		     "no part any more; keep its state directory for examination, then remove it and "
 		     "join again",
 		     index);
 }

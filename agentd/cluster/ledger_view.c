@@ -607,7 +607,7 @@ static bool alarm_if_out_of_range(struct ledger *l, struct step *s)
 		return false;
 	ledger_alarm(l, s, ALARM_PROMISE, l->conf.node,
 		     "the store of this node has promised term %" PRIu64 ", which cannot be: it "
-		     "takes no part; move its state folder away, restart the agent and join again",
+		     "takes no part; move its state directory away, restart the agent and join again",
 		     l->log.promised);
 	return true;
 }

@@ -146,7 +146,7 @@ static void check_host(const struct check_facts *f, findings *ret)
 	if (f->host.tcg_chosen)
 		finding_add(ret, &chosen, "this node", "emulation was chosen (--accel tcg)");
 	else if (!f->host.kvm)
-		finding_add(ret, &kvm, "this node", "/dev/kvm is not there, or cannot be used");
+		finding_add(ret, &kvm, "this node", "/dev/kvm is missing, or cannot be used");
 }
 
 static void check_voters(const struct check_facts *f, findings *ret)

@@ -162,7 +162,7 @@ METHOD(POOL_LIST, pool_list, "pool.list", READ,
        "[{name, backend, path, total, free, promised, sites:[[node]], missing_on:[node]}]: bytes "
        "of its place, as a node told last "
        "(0: none has yet), and what its volumes may come to take; the nodes of one site share one "
-       "folder or group")
+       "directory or group")
 METHOD(POOL_CHECK, pool_check, "pool.check", READ,
        "{pool, node, volumes, elsewhere:[name], missing:[name], strange:[name], larger:[name], "
        "smaller:[name]}: what "
@@ -198,7 +198,7 @@ METHOD(VOLUME_CLONE, volume_clone, "volume.clone", OPERATE,
        POOL, NEEDS(NAME, name), NEEDS(NAME, from), MAY(NAME, from_pool), MAY(NAME, snapshot),
        MAY(NAME, format), MAY(BOOL, thin), MAY(BOOL, force))
 METHOD(VOLUME_CANCEL, volume_cancel, "volume.cancel", OPERATE,
-       "gives up a copy, an import or an export that is under way", POOL, NEEDS(NAME, name))
+       "cancels a running copy, import or export", POOL, NEEDS(NAME, name))
 METHOD(VOLUME_ADOPT, volume_adopt, "volume.adopt", ROOT,
        "what lies in the pool by that name, as the node that is asked sees it, is a volume from "
        "now on; format: iso for a CD",
@@ -320,8 +320,8 @@ METHOD(BACKUP_CREATE, backup_create, "backup.create", OPERATE,
 METHOD(BACKUP_SCHEDULE, backup_schedule, "backup.schedule", OPERATE,
        "a backup each day at that minute of UTC, and how many are kept; none: no schedule",
        NEEDS(NAME, name), MAY(TEXT, path), COUNTS, MAY_NUMBER_AS("minute", at, 0, 1439))
-METHOD(BACKUP_CANCEL, backup_cancel, "backup.cancel", OPERATE,
-       "gives up a backup that is under way or has failed", NEEDS(NAME, name))
+METHOD(BACKUP_CANCEL, backup_cancel, "backup.cancel", OPERATE, "cancels a running or failed backup",
+       NEEDS(NAME, name))
 
 METHOD(BACKUP_LIST, backup_list, "backup.list", READ,
        "{backups:[BACKUP], total, free, configurations:[{cluster_id, file}]}, read by a node that "

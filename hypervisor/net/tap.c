@@ -121,8 +121,7 @@ int qemu_tap_open(const struct id *uuid, size_t index, const struct spec_nic *ni
 
 	if (if_nametoindex(nic->bridge) == 0)
 		return err_set(ret_err, -ENODEV,
-			       "that node has no bridge %s: make it, or name another "
-			       "in the guest's \"nics\"",
+			       "that node has no bridge %s: create it, or choose another",
 			       nic->bridge);
 	fd = make_tap(uuid, index, &req);
 	if (fd < 0)

@@ -20,7 +20,7 @@ _/usr/share/doc/domus/docs/recovery.md_ shows the steps for a lost file, guest, 
 
 A repository is a directory that the nodes mount under one path. *repository create* writes the marker file _.domus-repository_ into it. A node that does not find the marker writes nothing there, and *domus status* shows an alarm. This keeps backups off the system disk when a share is not mounted. Backups that are already in the directory are unchanged.
 
-*--to* and *--in* take a repository's name. Without *--to* a backup goes where the guest's schedule, last backup or job points, or to the only repository. Without *--in* all repositories are read, and the directory of the guest's schedule. Any node can list, verify, delete and restore. A node that sees the repository does the work and records an event. Members of the group _domus_ may do all of this except restore.
+*--to* and *--in* take a repository's name. Without *--to* a backup goes where the guest's schedule, last backup or job points, or to the only repository. Without *--in*, Domus searches all repositories and the target directory of the guest's schedule. Any node can list, verify, delete and restore. A node that sees the repository does the work and records an event. Members of the group _domus_ may do all of this except restore.
 
 Root may also give a path. It need not be a repository. With *--in* _PATH_ the command reads the directory itself, and needs no quorum. For *--to* _PATH_ name a directory below the mount point, so that a missing mount is a failure.
 
@@ -30,7 +30,7 @@ Root may also give a path. It need not be a repository. With *--in* _PATH_ the c
 
 A backup belongs to a guest's uuid and to the cluster that made it. *backup list* marks backups of another guest with the same name, of a deleted guest, and of another cluster. Retention ignores them.
 
-A backup of an earlier release names no cluster. It counts as this cluster's if this cluster had that guest's schedule before the update.
+Backups made by an earlier release have no cluster ID. They belong to this cluster if the guest had a backup schedule here before the upgrade.
 
 *repository adopt* makes all existing backups count as this cluster's. It first shows what retention would delete then. Use it only when the other cluster is gone.
 
@@ -40,11 +40,11 @@ A backup holds the guest's disks and UEFI variables as they were at one moment, 
 
 If the guest has *guest_agent* and its agent answers, its file systems are frozen for that moment, and *backup list* says "frozen". They are thawed even if the node's agent dies. Otherwise the backup is crash-consistent.
 
-A backup is incremental to the newest one in its directory, also after a migration. A disk is copied in full after a stop or a crash, when the disk is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). A guest's incremental backups can alternate among four directories. A stopped guest always gets a full backup.
+A backup is incremental to the newest one in its directory, also after a migration. A disk is copied in full after a stop or a crash, when the disk is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Changed blocks (dirty bitmaps) are tracked for up to four backup targets per guest. A stopped guest always gets a full backup.
 
-Old data goes to the repository before the guest overwrites it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s.
+Backups use copy-before-write: a block is backed up before the guest may overwrite it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s.
 
-A migration, a start, a stop or any change of the guest's devices or volumes interrupts a backup, which restarts afterwards. It also restarts after a restart of the agent or the loss of the node. Ctrl-C and *backup cancel* cancel it.
+A migration, a start, a stop or any change of the guest's devices or volumes interrupts a backup, which restarts afterwards. It also restarts after a restart of domus-agentd or the loss of the node. Ctrl-C and *backup cancel* cancel it.
 
 # JOBS AND SCHEDULES
 
@@ -54,7 +54,7 @@ A migration, a start, a stop or any change of the guest's devices or volumes int
 	A comma-separated list. Each term is a name pattern with \* and ?, or _FACT_=_VALUE_. Guests that match later are covered from the next run on.
 
 *at*=_TIMES_, *every*=_PERIOD_, *zone*=_ZONE_
-	_at=02:30,14:30_ runs twice a day. _at=00:15 every=4h_ runs six times; the period divides a day, and is at least 15 min. The default is 00:00, and the zone UTC. A zone's rules are read when the job is set.
+	_at=02:30,14:30_ runs twice a day. _at=00:15 every=4h_ runs six times; the period divides a day, and is at least 15 min. The default is 00:00, and the zone UTC. The time zone's daylight saving rules are read when the job is set.
 
 *last*=_N_, *hourly*=_N_, *daily*=_N_, *weekly*=_N_, *monthly*=_N_
 	What to keep; at least one is needed.
@@ -77,7 +77,7 @@ A failed backup is retried after an hour. *domus status* shows an alarm from a f
 
 # RETENTION
 
-A job or schedule keeps its *last* backups of each guest, and the last one of each of the newest *hourly* hours, *daily* days, *weekly* weeks and *monthly* months that have any. It deletes the others after each of its backups. *backup prune* does so at once, and *--dry-run* shows what would be deleted. A failed deletion is an event, and does not fail the backup.
+*last=*_N_ keeps the _N_ newest backups of each guest. *daily=*_N_ keeps the newest backup of each of the last _N_ days that have one; likewise *hourly*, *weekly* and *monthly*. A job or schedule deletes the others after each of its backups. *backup prune* does so at once, and *--dry-run* shows what would be deleted. A failed deletion is an event, and does not fail the backup.
 
 Retention never deletes:
 
@@ -98,11 +98,11 @@ restore web1 --only disk1 --as v   restores the disk as the volume v
 
 Without _ID_, or with *latest*, the newest backup is used. If that is damaged, missing or belongs to another guest of the same name, the restore stops and names an older one. A renamed guest is restored by its current name.
 
-A restore prints its plan first: what becomes of each volume, and what changes in the definition. On a terminal it asks for confirmation, and *--dry-run* stops there. It verifies the files, and copies them into new volumes, in their old pools or in *--pool*. One last step gives these the old names, and the guest its definition and facts. An interruption before that leaves the guest unchanged.
+A restore prints its plan first: what becomes of each volume, and what changes in the definition. On a terminal it asks for confirmation, and *--dry-run* stops there. It verifies the files, and copies them into new volumes, in their old pools or in *--pool*. One last step renames the new volumes to the original names, and restores the guest's definition and facts (tags). An interruption before that leaves the guest unchanged.
 
 Nothing is overwritten. A replaced volume stays as _NAME_-replaced, with its snapshots, until you delete it. Disks that were added since the backup are detached. Saved memory is deleted, as the plan says. In a replicated pool, and while linked clones or a template need the old volume, the restored one gets a new name instead.
 
-A missing guest also gets its schedule back; an existing one keeps its own. *--as* gives none. Rules are printed, and not set.
+A missing guest also gets its schedule back; an existing one keeps its own. A guest restored with *--as* has no schedule. Placement rules are shown but not applied.
 
 The checksums cover the disks, not backup.json, and find damage, not forgery. Restore only from directories that you trust as you trust root: a definition can name files of the host. Where *verify* finds damage it leaves a file _DISK_.damaged, and the next backup copies that disk whole.
 
@@ -115,7 +115,7 @@ domus backup files web1 /etc/nginx
 domus backup extract web1 /etc/nginx/nginx.conf /root
 ```
 
-Run them as root on a node that sees the repository and has the package guestfish. libguestfs opens the disks in a small virtual machine, so the host's kernel never mounts them. Paths are those of the guest's tree, with / also for Windows. If no single system is found, choose with *--filesystem*. Encrypted file systems cannot be read.
+Run them as root on a node that sees the repository and has the package guestfish. libguestfs opens the disks in a small virtual machine, so the host's kernel never mounts them. Use paths as seen inside the guest, with forward slashes on Windows too. If no operating system is detected, or several, choose with *--filesystem*. Encrypted file systems cannot be read.
 
 *extract* replaces no file. What it copies belongs to root, and loses set-uid bits and device files.
 
@@ -125,13 +125,13 @@ Each repository gets the cluster's configuration a few seconds after each change
 
 The repository's passphrase encrypts the parameters of fence devices and alerts, and authenticates the configuration. Without a passphrase these parameters are not stored. It does not encrypt or authenticate the backups of guests. Set it with *repository create* or *repository passphrase*, and keep it outside the cluster. Leading and trailing blanks are ignored.
 
-*cluster restore* _DIRECTORY_ runs as root on a new cluster whose hosts mount the repository and the pools. It shows a plan with the marks of *domus-site*(5), and asks for confirmation on a terminal. The plan names every program in the configuration.
+*cluster restore* _DIRECTORY_ runs as root on a new cluster whose hosts mount the repository and the pools. It shows a plan in the diff notation of *domus-site*(5), and asks for confirmation on a terminal. The plan lists every external program that the configuration would run.
 
 - A volume that is still in its pool is adopted as it is. The others come from their guests' newest backups, or are left out. No volume is created empty.
 - A guest that lacks a volume is defined without it, and is not started. The exit status is 1 then.
 - Guests, volumes, alerts and fence devices that already exist in this cluster are unchanged, including a guest that was renamed. Rules and facts are set.
-- A guest is not started if this cluster has given it an empty disk, a clone, an image, or an older backup than the newest. The plan names the restore that corrects it.
-- Such guests are held back: they get no backup that could hide the right one, *status* names them, and a start is refused. One that runs already keeps running. A restore of any backup ends the hold. *guest start --force* accepts the present disks instead.
+- A guest is not started if one of its disks was created empty, cloned, imported, or restored from an older backup on the new cluster. The plan shows the restore command to run.
+- Such guests are held back. Their backups are suspended, so that a backup of the wrong disks does not become the newest. *status* lists them, and a start is refused. One that runs already keeps running. A restore of any backup ends the hold. *guest start --force* accepts the present disks instead.
 - Once a run with *--old-cluster-is-off* has ended, further runs change neither the guests that it restored nor the rules.
 - Facts and fence devices go to the nodes of the same names.
 - A failure does not stop the other steps. Run the command again to continue.
@@ -140,10 +140,10 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 	Confirms that no old host is running. Without it no guest starts, no fence device or schedule is set, jobs stay disabled, and the repository is read-only. You can run the command without it first, unless a pool's directory still belongs to the old cluster.
 
 *--passphrase-file* _FILE_, *--force*
-	On a terminal the command prompts for the passphrase. If it is lost, *--force* restores without secrets and without authentication. *--force* also takes the backup of a replicated volume that another node may still have.
+	On a terminal the command prompts for the passphrase. If it is lost, *--force* restores without secrets and without authentication. *--force* also restores a replicated volume from backup although another node may still hold a replica.
 
 *--configuration* _FILE_
-	Takes an earlier configuration, or chooses among several clusters. A cluster whose backups another one has adopted no longer counts.
+	Takes an earlier configuration, or chooses among several clusters. A cluster is ignored if another cluster has adopted its backups.
 
 Volumes on local storage are restored when the command runs on the node of that name. For replicated pools see *domus-copies*(7). Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
 
@@ -160,7 +160,7 @@ Saved memory is valid only with unchanged disks. The following delete it and rep
 - *ledger import*, since the guest may have run after the export;
 - *guest save --forget*. Run it before you change a disk outside Domus.
 
-A rename, a resize of a volume, and a definition that lacks a volume, has less memory or fewer CPUs, or another *cpu=best* are refused while the guest has saved memory.
+While a guest has saved memory, you cannot rename it, resize or detach a volume, reduce its memory or vCPUs, or change the CPU model that *cpu=best* selected.
 
 Other changes wait for the next boot. A guest cannot be saved if it writes a shared volume, or has *cpu* host or max.
 

@@ -359,7 +359,7 @@ static int mark_begin(struct lvm_job *j, struct err *ret_err)
 		return err_set(ret_err, -ENOENT, "its creation has not come to an end");
 	if (v->seen > j->work.size)
 		return err_set(ret_err, -EINVAL,
-			       "it is larger than that already, and is never made smaller");
+			       "it is larger than that, and shrinking is not supported");
 	if (lvm_is_image(j->on) || !v->whole || v->seen == j->work.size)
 		return 0;
 	full_name(j, name);

@@ -178,9 +178,6 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 		return;
 	if (noun->verbs == cli_repository_verbs && verb->min) /* see test_repository.py */
 		return;
-	if (!strcmp(buf_cstr(&line),
-		    "cluster restore")) /* needs a repository: see test_recovery.py */
-		return;
 	if (verb->options & OPT(IN) && verb->min) /* needs a backup: see test_backup.py */
 		return;
 	add_arguments(verb, &line);

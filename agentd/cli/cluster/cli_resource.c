@@ -201,16 +201,16 @@ static int run_migrate(struct cli *cli)
 }
 
 const struct cli_verb cli_resource_verbs[] = {
-	{ "read", "FILE", 1, 1, 0, "print a definition's name, vCPUs and memory; needs no agent",
+	{ "read", "FILE", 1, 1, 0, "print a definition's name, vCPUs and memory; works offline",
 	  run_read, 0 },
-	{ "probe", "GUEST", 1, 1, 0, "print the pid of the guest's local process; needs no agent",
+	{ "probe", "GUEST", 1, 1, 0, "print the pid of the guest's local process; works offline",
 	  run_probe, 0 },
 	{ "end", "GUEST GRACE WAIT", 3, 3, 0,
-	  "shut the local process down, then kill it; needs no agent", run_end, 0 },
+	  "shut the local process down, then kill it; works offline", run_end, 0 },
 	{ "show", "RESOURCE GUEST|- [INDEX]", 2, 3, 0, "print the guest's state in one line",
 	  run_show, 0 },
-	{ "define", "RESOURCE FILE", 2, 2, 0, "define the guest, unless the file is an old copy",
-	  run_define, 0 },
+	{ "define", "RESOURCE FILE", 2, 2, 0,
+	  "define the guest, unless the cluster's definition is newer", run_define, 0 },
 	{ "start", "RESOURCE GUEST", 2, 2, 0, "request its start on this node", run_start, 0 },
 	{ "stop", "RESOURCE GUEST GRACE", 3, 3, 0, "request its stop, if it is on this node",
 	  run_stop, 0 },

@@ -158,12 +158,12 @@ static int run_off(struct cli *cli)
 
 const struct cli_verb cli_guard_verbs[] = {
 	{ "on", "", 0, 0, OPT(SOFTDOG),
-	  "arm each node's watchdog; an isolated node then freezes its guests", run_on, 0 },
+	  "arm each node's watchdog; a node without quorum then freezes its guests", run_on, 0 },
 	{ "off", "", 0, 0, 0,
 	  "disarm the watchdogs; a lost node's guests wait for a fence device or an operator",
 	  run_off, 0 },
-	{ "status", "", 0, 0, OPT(CURRENT),
-	  "show which nodes are guarded, and the failover delay of each", run_status, 0 },
+	{ "status", "", 0, 0, OPT(CURRENT), "show each node's watchdog state and failover delay",
+	  run_status, 0 },
 	{ "test", "NODE", 1, 1, OPT(YES) | OPT(NO_WAIT),
 	  "let the watchdog of an empty node reset it, and record how long that takes", guard_test,
 	  0 },

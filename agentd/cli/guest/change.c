@@ -55,7 +55,7 @@ static void explain(struct cli *cli, const struct buf *later)
 {
 	static const char *const rows[][2] = {
 		{ "memory_mib ",
-		  "memory grows live only up to the memory_max that the guest was started with" },
+		  "memory hotplug is limited to the memory_max that the guest was started with" },
 		{ "vcpus ", "vCPUs can only be added live, up to the vcpus_max that the guest was "
 			    "started with" },
 		{ ") removed",

@@ -107,8 +107,7 @@ static enum bring_way way_of_file(const struct bring *b, struct brought *one, st
 		err_set(ret_why, -EINVAL, "only --import can take %s: %s", one->path, obstacle);
 	else
 		err_set(ret_why, -EINVAL,
-			"--adopt takes a disk as it is, --import copies it: choose one for %s",
-			one->path);
+			"disk %s: specify --adopt (use in place) or --import (copy)", one->path);
 	return BRING_NOT;
 }
 

@@ -232,6 +232,6 @@ static int run_capacity(struct cli *cli)
 
 const struct cli_verb cli_capacity_verbs[] = {
 	{ "", "[FACT]", 0, 1, OPT(LOSSES) | OPT(FROM) | OPT(RULES) | OPT(CURRENT),
-	  "show which nodes may fail, or with a FACT such as rack, which racks", run_capacity, 0 },
+	  "show which node failures the cluster tolerates (N+1), or which racks", run_capacity, 0 },
 	{ 0 }
 };

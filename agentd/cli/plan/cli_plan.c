@@ -529,6 +529,6 @@ const struct cli_verb cli_plan_verbs[] = {
 };
 
 const struct cli_verb cli_export_verbs[] = {
-	{ "", "[site DIRECTORY]", 0, 2, OPT(CURRENT), "export an outline for plan --from, or a site directory for apply", run_export, 0 },
+	{ "", "[site DIRECTORY]", 0, 2, OPT(CURRENT), "export the cluster as JSON for plan --from, or as files for apply", run_export, 0 },
 	{ 0 }
 };

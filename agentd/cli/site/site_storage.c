@@ -223,7 +223,8 @@ static void compare(struct site_plan *p, struct statement *s, const struct wish 
 			 "volume", "resize", w->name, s->cli.args[1], NULL);
 	if (w->size && size > w->size + slack)
 		site_add(p, SITE_DIFFERS, "volume", w->name,
-			 "it has %s, not %s, and is never made smaller", has.data, wanted.data);
+			 "it has %s, not %s, and shrinking is not supported", has.data,
+			 wanted.data);
 	if (format && strcmp(format, "iso") && !cli_flag(&s->cli, OPT_THIN) &&
 	    strcmp(format, cli_str(volume, "format")))
 		site_add(p, SITE_DIFFERS, "volume", w->name, "it is %s, not %s, and stays so",

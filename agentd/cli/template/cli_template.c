@@ -259,7 +259,7 @@ const struct cli_verb cli_template_verbs[] = {
 	  "use the previous version, or that one, for new instances", run_rollback, 0 },
 	{ "delete", "TEMPLATE[@VERSION]", 1, 1, OPT(YES),
 	  "delete all versions, or one, with the disks", run_delete, 0 },
-	{ "script", "", 0, 0, 0, "print a script that lets a guest's clones renew their identity",
+	{ "script", "", 0, 0, 0, "print a sysprep script that gives each clone its own identity",
 	  run_script, 0 },
 	{ 0 }
 };
