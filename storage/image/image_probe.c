@@ -92,7 +92,7 @@ static bool ends_with(const char *line, size_t len, const char *end)
 	return len > n && !strncasecmp(line + len - n, end, n);
 }
 
-#define PAGE   "it is a web page or XML, no disk: look into it, and fetch the image itself"
+#define PAGE   "it is a web page or XML, not a disk image: check the URL, and download the image itself"
 #define UNPACK ", which Domus does not read: unpack it first"
 
 static const struct {

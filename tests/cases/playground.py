@@ -43,7 +43,7 @@ def how_to_play(manager: Manager, image_option: str) -> None:
     say(f'lab() {{ {setting}{short(SOURCE / "lab")} --name {lab.name} "$@"; }}')
     for words, what in (*((f"exec switch {command}", what) for command, what in uses(example, lab)),
                         ("exec n1 domus guest list", ""),
-                        (f"exec {host} domus guest console {guest}", "on the guest's host; Ctrl-] ends"),
+                        (f"exec {host} domus guest console {guest}", "on the guest's host; Ctrl-] exits"),
                         (f"exec n1 domus apply {example.folder}", "after you have edited that folder"),
                         (f"crash {host}", ""), (f"exec {other} domus why {guest}", ""), (f"boot {host}", ""),
                         ("isolate n3", "pulls its cable; lab heal mends it")):

@@ -178,7 +178,7 @@ def test_bad_input_leaves_nothing(cluster, iso, tmp_path):
     key.write_text(KEY)
     for words, why in [
             ((), "give --media"),
-            (("--media", page), "is no ISO"),
+            (("--media", page), "is not an ISO"),
             (("--media", cut), "truncated"),
             (("--media", tmp_path / "none.iso"), "neither a file"),
             (("--media", iso, "--image", iso), "cannot be combined with"),

@@ -138,7 +138,7 @@ def test_gold_is_cloned_renamed_and_deleted(cluster: Cluster, guest: Shell) -> N
     assert not volumes(cluster, "thin")
     guest.do("clone", "thin", "--thin", "memory=144")
     assert "thin copy" in refusal(lambda: guest.do("start")).text
-    assert "thin copy" in refusal(lambda: guest.do("delete", "--disks")).text
+    assert "linked clone" in refusal(lambda: guest.do("delete", "--disks")).text
     cluster.ask("guest", "rename", "thin", "slim")
     cluster.node("n1").exec("env", "EDITOR=sed -i '/memory_mib/s/144/152/'", "domus", "guest", "edit", "slim")
     clone = Shell(cluster, "slim")

@@ -87,10 +87,10 @@ def test_the_end_of_input_ends_the_console(site: Cluster, node: str) -> None:
 
 
 def test_a_terminal_on_another_node(site: Cluster) -> None:
-    """Ctrl-C is the guest's; Ctrl-] ends."""
+    """Ctrl-C is the guest's; Ctrl-] exits."""
     keyboard, terminal = pty.openpty()
     with begun(site, "n1", "console echo", stdin=terminal) as console:
-        expect(console, b"Ctrl-] ends")
+        expect(console, b"Ctrl-] exits")
         os.write(keyboard, b"a\x03b")
         expect(console, b"a\x03b")
         os.write(keyboard, b"\x1d")

@@ -135,8 +135,8 @@ def test_what_cannot_be_done_changes_nothing(cluster):
 
 @pytest.mark.parametrize("name, text, said", [
     ("site", "\n\nvolum a 1M", 'site:3: no statement begins with "volum": did you mean "volume"?'),
-    ("site", "volume a 1M\nvolume default/a 2M", "site:1 speaks of volume a too"),
-    ("site", "volume a ten", "site:1: ten is no size"),
+    ("site", "volume a 1M\nvolume default/a 2M", "site:1 also describes volume a"),
+    ("site", "volume a ten", "site:1: ten is not a valid disk size"),
     ("site", "volume a 1M --thin", "--thin cannot be combined with an empty volume"),
     ("site", "volume a --form b", "did you mean --from?"),
     ("site", "volume a 1M –sparse", "word 4 holds"),

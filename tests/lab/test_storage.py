@@ -185,7 +185,7 @@ def test_a_stranger_of_the_same_name(cluster: Cluster, kept: Fetch) -> None:
     stranger.unlink()
     other = folder / f"{NAME}.raw"      # its own is NAME.qcow2
     cluster.ask("volume", "create", "plain", "64K")
-    assert "a pool's folder" in refusal(lambda: cluster.ask("image", "export", "plain", f"/srv/domus/{NAME}.raw")).text
+    assert "a pool's directory" in refusal(lambda: cluster.ask("image", "export", "plain", f"/srv/domus/{NAME}.raw")).text
     cluster.ask("volume", "delete", "plain")
     other.write_bytes(bytes(4 << 20))
     assert cluster.check_pool("default")["strange"] == [f"{NAME}.raw"]

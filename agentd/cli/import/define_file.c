@@ -31,7 +31,7 @@ static int define_json(struct cli *cli, struct foreign_file *f, struct reply *re
 	if (f->text.len && !strchr(buf_cstr(&f->text), '{'))
 		return foreign_file_refuse(cli, f->unknown.text);
 	if (text->len > JSON_MAX)
-		return foreign_file_refuse(cli, "a definition has at most 64 KiB");
+		return foreign_file_refuse(cli, "too long: a definition has at most 64 KiB");
 	if (saved_clean(text, &err) < 0)
 		return foreign_file_refuse(cli, err.text);
 	for (int o = 0; o < OPT_MAX; o++)
