@@ -11,7 +11,7 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-#define FOREIGN_MAX (1024 * 1024) /* bytes of a file */
+#define FOREIGN_MAX (1 << 20) /* bytes of a file */
 
 struct format;
 

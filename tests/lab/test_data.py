@@ -114,7 +114,8 @@ def test_disks_of_one_node(cluster):
     cluster.ask("guest", "start", "local")
     cluster.repair()
     assert cluster.ask("volume", "show", "own/local")["only_on"] == "n1"
-    wait_for(lambda: "own/local.raw exists, but is not a volume" in say(cluster, "pool", "check", "own", node="n2").stdout, 30, "the old file is not named", 0.2)
+    wait_for(lambda: "own/local.raw exists, but is not a volume" in say(cluster, "pool", "check", "own", node="n2").stdout, 30,
+             "the old file is not named", 0.2)
 
 
 def test_a_mistyped_key_is_no_fact(cluster):
