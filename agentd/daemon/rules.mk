@@ -2,6 +2,7 @@
 ROOMS += daemon
 daemon.dir := agentd/daemon
 daemon.may := base hypervisor spec policy storage cluster fence guard engine alert proto
+daemon.adapters := main.c
 
 # Only its main.c knows which driver runs.
 PROGRAMS += domus-agentd

@@ -169,9 +169,13 @@ def check_adapters(room, objects):
 
 
 def check_rooms_below(room, objects):
-    """The compiler also looks beside the source, where it would find a room that is not allowed."""
+    """The compiler also looks beside the source, where it would find a room that is not allowed.
+
+    A main.c belongs to its program, which may use more than the room."""
     complaints = []
     for path, made in objects_of(room, objects):
+        if os.path.basename(path) == "main.c":
+            continue
         here = os.path.dirname(path) + "/"
         for used in read_depends(made[:-2] + ".d"):
             below, nested, _ = used.removeprefix(here).partition("/")
