@@ -60,7 +60,7 @@ def _old(formed: Cluster) -> Iterator[Path]:
 def test_a_guest_of_xen_is_adopted(formed: Cluster, old: Path) -> None:
     xl_file(old, f"{OLD}/disk.img", more="viridian = 1\r\nserial = ['pty', 'pty']\r\nvif = ['bridge=xenbr0']")
     before = belongings(formed)
-    assert "line 4: --adopt takes" in say(formed, "guest define a.cfg", REFUSED).stderr
+    assert f"line 4: disk {OLD}/disk.img: specify --adopt" in say(formed, "guest define a.cfg", REFUSED).stderr
     assert json.loads(say(formed, "guest define a.cfg --adopt --dry-run").stdout)["disks"][0]["volume"] == "a-disk"
     assert belongings(formed) == before
     assert "line 5: viridian=1 is left out" in say(formed, "guest define a.cfg --adopt").stderr
