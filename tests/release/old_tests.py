@@ -53,6 +53,13 @@ def reword(tests: Path) -> None:
         path.write_text(text)
 
 
+def allow_threads(conftest: Path) -> None:
+    """On a busy machine execnet runs a worker outside the main thread, where no signal handler can be set."""
+    call = "signal.signal(signal.SIGTERM, signal.default_int_handler)"
+    guarded = f"import threading\n    if threading.current_thread() is threading.main_thread():\n        {call}"
+    conftest.write_text(conftest.read_text().replace(call, guarded))
+
+
 def prepare(release: str, build: Path) -> Path:
     """A tree with the release's tests and its lab's own programs, and with today's product."""
     tree = build / "old-tests" / release
@@ -61,6 +68,7 @@ def prepare(release: str, build: Path) -> Path:
     shutil.copytree(build / "bin", tree / "build/bin", ignore=shutil.ignore_patterns("lab_node", "fence_lab"))
     subprocess.run(["make", "-s", "BUILD=build", "build/bin/lab_node", "build/bin/fence_lab"], cwd=tree, check=True)
     reword(tree / "tests/lab")
+    allow_threads(tree / "tests/lab/conftest.py")
     for name in BOARD:
         shutil.copy(SOURCE / "tests/lab" / name, tree / "tests/lab")
     for name, today in PRODUCT.items():
