@@ -239,16 +239,10 @@ static void machine_json(const struct model *m, const struct guest *g, struct js
 	jsonw_raw(j, g->next ? g->next->spec : "null");
 }
 
-void api_guest_show(void *ctx, struct call *call)
+static void whole_json(struct api *api, const struct guest *g, struct jsonw *j)
 {
-	struct api *api = ctx;
 	const struct model *m = engine_model(api->engine);
-	const struct guest *g = api_guest(api, call);
-	struct jsonw *j;
 
-	if (!g)
-		return;
-	j = call_result(call);
 	jsonw_object(j);
 	brief_json(api, g, j);
 	jsonw_key(j, "domain");
@@ -274,5 +268,32 @@ void api_guest_show(void *ctx, struct call *call)
 	jsonw_key(j, "volumes");
 	volumes_json(m, g, j);
 	jsonw_object_end(j);
+}
+
+void api_guest_show(void *ctx, struct call *call)
+{
+	const struct guest *g = api_guest(ctx, call);
+
+	if (!g)
+		return;
+	whole_json(ctx, g, call_result(call));
+	call_answer(call);
+}
+
+void api_guest_page(void *ctx, struct call *call)
+{
+	struct api *api = ctx;
+	struct jsonw *j = call_result(call);
+	struct map_iter it = { 0 };
+	const struct guest *g;
+	int n = 0;
+
+	jsonw_array(j);
+	while (n < PROTO_PAGE_GUESTS && (g = map_next(engine_model(api->engine)->guests, &it)))
+		if (strcmp(g->name, call->params.name) > 0) {
+			whole_json(api, g, j);
+			n++;
+		}
+	jsonw_array_end(j);
 	call_answer(call);
 }

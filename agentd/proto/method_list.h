@@ -233,6 +233,10 @@ METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
        "operation, domain, last_move}, where last_move is null or "
        "{from, to, total_ms, downtime_ms, index, time_us} of the last migration that succeeded",
        NEEDS(NAME, name))
+METHOD(GUEST_PAGE, guest_page, "guest.page", READ,
+       "the next 50 guests in the order of their names, each as guest.show gives it; name: the "
+       "last one of the page before. The list is empty at the end",
+       MAY(NAME, name))
 METHOD(GUEST_DEFINE, guest_define, "guest.define", OPERATE,
        "spec: an object as in domus-guest(5), or its text; {index, name}",
        NEEDS(OBJECT_OR_TEXT, spec), MAY(BOOL, force))

@@ -52,10 +52,41 @@ static void test_mac_is_taken(void **state)
 	assert_refused(f, reply_code_of_errno(-EEXIST), "guest web1 has the MAC address");
 }
 
+/* The pages hold each guest once, also if the name at which one ended is gone. */
+static void test_pages(void **state)
+{
+	static const struct {
+		const char *params;
+		int first, last;
+	} pages[] = {
+		{ "{}", 100, 149 },
+		{ "{\"name\":\"g149\"}", 150, 169 },
+		{ "{\"name\":\"g149-gone\"}", 150, 169 },
+		{ "{\"name\":\"g169\"}", 0, 0 },
+	};
+	struct fixture *f = *state;
+	char name[16];
+
+	for (int n = 100; n < 170; n++) {
+		snprintf(name, sizeof(name), "g%d", n);
+		add_guest(f->engine.model, name, 0);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(pages); i++) {
+		request(f, "guest.page", pages[i].params);
+		assert_reply(f, pages[i].first ? "\"next_spec\"" : "\"result\":[]");
+		for (int n = 100; n < 170; n++) {
+			snprintf(name, sizeof(name), "\"g%d\"", n);
+			assert_int_equal(strstr(buf_cstr(&f->reply), name) != NULL,
+					 n >= pages[i].first && n <= pages[i].last);
+		}
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_filters, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_pages, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_mac_is_taken, setup, teardown),
 	};
 

@@ -45,7 +45,7 @@ int site_plan_fetch(struct site_plan *p, struct statement *s)
 	_cleanup_(reply_clear) struct reply r = { 0 };
 	int ret = check(s);
 
-	if (ret || !model_guest(p->model, name_of(s)))
+	if (ret || !model_guest(p->model, name_of(s)) || guest_of(p, s))
 		return ret;
 	ret = cli_call(p->cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name_of(s)), &r);
 	if (ret == 0)

@@ -205,6 +205,25 @@ static json_t *fetch_repositories(struct cli *cli)
 							      : json_array();
 }
 
+/* An agent of an earlier release gives no pages: site_plan_fetch asks for each guest that is missing. */
+static void fetch_pages(struct site_plan *p)
+{
+	char last[SPEC_NAME_MAX] = "";
+
+	for (size_t n = PROTO_PAGE_GUESTS; n == PROTO_PAGE_GUESTS;) {
+		_cleanup_(reply_clear) struct reply r = { 0 };
+		json_t *g;
+
+		cli_try(p->cli, METHOD_GUEST_PAGE, json_pack("{s:s*}", "name", *last ? last : NULL),
+			&r);
+		json_array_foreach(r.result, n, g) {
+			STRCPY(last, cli_str(g, "name"));
+			if (model_guest(p->model, last) && site_find(p->site, "guest", last))
+				json_object_set(p->guests, last, g);
+		}
+	}
+}
+
 /* What an old state lacks may be there already. */
 static int fetch(struct site_plan *p, struct reply *ret_stamp)
 {
@@ -217,8 +236,11 @@ static int fetch(struct site_plan *p, struct reply *ret_stamp)
 		ret = plan_model(p->cli, &p->model, ret_stamp);
 	if (ret == 0)
 		ret = fetch_list(p->cli, METHOD_VOLUME_LIST, &p->volumes);
+	if (ret)
+		return ret;
 	p->repositories = fetch_repositories(p->cli);
-	return ret ?: each(p, "guest", site_plan_fetch);
+	fetch_pages(p);
+	return each(p, "guest", site_plan_fetch);
 }
 
 static int plan_hosts(struct site_plan *p)
