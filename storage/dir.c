@@ -555,7 +555,7 @@ static void dir_cancel(void *ctx, const void *arg)
 	if (j->child)
 		d->children->ops->cancel(d->children->ctx, TAKE_PTR(j->child));
 	image_free(TAKE_PTR(j->image));
-	err_set(&err, -ECANCELED, "%s %s/%s: given up", op_rows[j->work.op].what, d->path, j->work.volume);
+	err_set(&err, -ECANCELED, "%s %s/%s: cancelled", op_rows[j->work.op].what, d->path, j->work.volume);
 	if (!clean_up(j, &err))
 		env_defer(&d->env, &j->soon, cancelled, j);
 }

@@ -426,7 +426,7 @@ static void net_cancel(void *ctx, const void *arg)
 	if (!j || j->cleaning || !j->child)
 		return;
 	n->children->ops->cancel(n->children->ctx, TAKE_PTR(j->child));
-	err_set(&why, -ECANCELED, "export %s: given up", j->uri);
+	err_set(&why, -ECANCELED, "export %s: cancelled", j->uri);
 	if (!clean_up(j, &why))
 		env_defer(&n->env, &j->soon, answered, j);
 }

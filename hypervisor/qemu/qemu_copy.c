@@ -190,7 +190,7 @@ void qemu_snapshot_stop(void *drv, struct domain *d)
 {
 	(void)drv;
 	if (d->copies.waiter.done || (d->step == STEP_SNAPSHOT && d->copies.disks))
-		fails(d, -ECANCELED, "given up");
+		fails(d, -ECANCELED, "cancelled");
 }
 
 void qemu_copies_ended(struct domain *d)

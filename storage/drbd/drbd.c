@@ -318,7 +318,7 @@ static void drbd_cancel(void *ctx, const void *arg)
 	struct job *const *j;
 	struct err err;
 
-	err_set(&err, -ECANCELED, "the creation was given up");
+	err_set(&err, -ECANCELED, "the creation was cancelled");
 	vec_each(j, &d->jobs)
 		if ((*j)->arg == arg && (*j)->work.op == STORAGE_CREATE && !(*j)->failure.code)
 			job_fail(*j, &err);

@@ -290,7 +290,7 @@ static int take_lock(struct lvm_job *j, struct err *ret_err)
 	if (j->has_lock)
 		return 0;
 	if (j->unwanted)
-		return err_set(ret_err, -ECANCELED, "given up before it was through");
+		return err_set(ret_err, -ECANCELED, "cancelled before it finished");
 	r = locks->ops->take(locks->ctx, j->lvm->pool, locked, j, ret_err);
 	j->asks_lock = r == 0;
 	return r < 0 ? r : LVM_WAIT;
@@ -301,7 +301,7 @@ static int begin(struct lvm_job *j, struct err *ret_err)
 	const struct lvm_step *s = *j->step;
 
 	if (j->cancelled && !j->undoing)
-		return err_set(ret_err, -ECANCELED, "given up as ordered");
+		return err_set(ret_err, -ECANCELED, "cancelled on request");
 	if (!s->writes)
 		give_lock(j);
 	j->on = s->which == LVM_MADE ? j->made : &j->parts[s->which];

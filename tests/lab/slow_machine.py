@@ -22,7 +22,7 @@ def test_deaf_guest_keeps_its_disk(cluster: Cluster, guest: Shell) -> None:
         cluster.node("n1").agent("restart")
         cluster.wait_node("n1", "online")
         assert refusal(lambda: cluster.ask("volume", "delete", "deaf-disk1")).status == REFUSED
-        assert "did not let go of disk1" in order.communicate()[1] and order.returncode == REFUSED
+        assert "did not release disk1" in order.communicate()[1] and order.returncode == REFUSED
     assert guest.do("resume")["spec"] == before
     guest.until("dmesg | grep -c '.vdb. 2048'", "2")
     guest.survive()

@@ -183,7 +183,7 @@ static int confirm_and_restore(struct restore *r)
 		return 0;
 	}
 	if (r->old.result && !cli_flag(r->cli, OPT_JSON) && !cli_agrees(r->cli, "Restore it?"))
-		return cli_error(r->cli, EXIT_REFUSED, "backup restore: nothing is changed");
+		return cli_error(r->cli, EXIT_REFUSED, "backup restore: nothing was changed");
 	fflush(r->cli->io->out);
 	return restore(r);
 }

@@ -350,7 +350,7 @@ static int confirm_adoption(struct cli *cli)
 	if (!cli_flag(cli, OPT_YES) &&
 	    (!cli->io->in_tty || !cli_agrees(cli, "Adopt them? The other cluster must be gone.")))
 		return cli_error(cli, EXIT_REFUSED,
-				 "repository adopt: nothing is changed; add --yes to adopt them");
+				 "repository adopt: nothing was changed; add --yes to adopt them");
 	ret = cli_call(cli, METHOD_REPOSITORY_ADOPT, name_params(cli), &r);
 	if (ret == 0)
 		cli_say(cli, "adopted the backups in %s", cli->args[0]);

@@ -37,7 +37,7 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 		buf_printf(text, "%s is being changed", f->name);
 		return FOLLOW_ON;
 	}
-	buf_printf(text, "nothing is changed: %s", cli_str(r->result, "change_failed"));
+	buf_printf(text, "nothing was changed: %s", cli_str(r->result, "change_failed"));
 	return *cli_str(r->result, "change_failed") ? FOLLOW_FAILED : FOLLOW_DONE;
 }
 

@@ -93,7 +93,7 @@ static int report(struct cli *cli, const struct follow *f, const struct wish *wi
 		return 0;
 	buf_printf(&line, "%s %s%s%s", cli_str(r->result, "name"), wish->done, *node ? " on " : "",
 		   node);
-	if (f->now_us > f->began_us) {
+	if (f->now_us - f->began_us >= US_PER_MS) {
 		buf_str(&line, " after ");
 		text_duration(&line, f->now_us - f->began_us);
 	}

@@ -90,7 +90,7 @@ static int apply(struct cli *cli, site_changes *changes, bool goes_on)
 
 	if (t.obstacles)
 		return cli_error(cli, EXIT_REFUSED,
-				 "%s: nothing is changed; fix what is marked with ! first",
+				 "%s: nothing was changed; fix what is marked with ! first",
 				 command);
 	if (!t.changes) {
 		say(cli, t.differences
@@ -102,7 +102,7 @@ static int apply(struct cli *cli, site_changes *changes, bool goes_on)
 		return 0;
 	if (!cli_flag(cli, OPT_JSON) &&
 	    !cli_agrees(cli, SAY("Make ", NUM(t.changes), " change", plural(t.changes), "?")))
-		return cli_error(cli, EXIT_REFUSED, "%s: nothing is changed", command);
+		return cli_error(cli, EXIT_REFUSED, "%s: nothing was changed", command);
 	say(cli, "\n");
 	ret = site_run(cli, changes, goes_on);
 	snprintf(text, sizeof(text), "made %zu of %zu change%s", count(changes).done, t.changes,

@@ -79,7 +79,7 @@ static bool await_end(struct keep *k)
 		if (!strcmp(status, "completed"))
 			return true;
 		if (!state || !strcmp(status, "failed") || !strcmp(status, "cancelled"))
-			return keep_fail(k, "QEMU gave up: %s", jsonr_str(state, "error-desc"));
+			return keep_fail(k, "QEMU failed: %s", jsonr_str(state, "error-desc"));
 	}
 	return keep_fail(k, "QEMU does not come to an end");
 }

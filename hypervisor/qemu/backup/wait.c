@@ -63,7 +63,7 @@ int keep_wait(struct keep *k, int fd, int64_t ms)
 		return 0;
 	if (!fds[1].revents)
 		return 1;
-	keep_fail(k, "it was given up");
+	keep_fail(k, "it was cancelled");
 	return -1;
 }
 

@@ -91,7 +91,7 @@ static void answered(void *ctx, const struct err *err, const struct json_t *data
 		if (repeat_soon(d))
 			return;
 		err_set(&result, -EBUSY,
-			"the guest did not let go of %s%s within %d s: with --later it goes at the "
+			"the guest did not release %s%s within %d s; --later removes it at the "
 			"next start",
 			a->with[0] == 'n' ? "net" : "disk", strpbrk(a->with, "0123456789"),
 			PATIENCE_S);
