@@ -33,8 +33,8 @@ A node with a stale ticket is denied access.
 	On _lvm_, a snapshot inside an image can be cloned only while the volume has the size that it had at the snapshot.
 
 *domus volume adopt*
-	Registers a server's disk, or a file or logical volume that *pool check* reports as unknown to the ledger. The node on which you run the command first checks its size and format.
-	Adopt only trusted disks, because an image can name other files as its backing file; *image import* is safer for the others. For replicated pools, see *domus-copies*(7).
+	Registers an NBD export, an iSCSI LUN, or a file or logical volume that *pool check* reports as unknown to the ledger. The node on which you run the command first checks its size and format.
+	Adopt only trusted disks, because an image can name other files as its backing file; use *image import* for all others. For replicated pools, see *domus-copies*(7).
 
 *domus volume delete*
 	A *failed* volume can be deleted even if its pool's directory is missing. If its file reappears, remove it by hand.
@@ -114,8 +114,8 @@ deleting one could destroy a running guest's disk. *domus pool create* therefore
   File systems mounted below it count as other disks, and are not examined.
 - A volume group is identified by its UUID, once all agents of the cluster support that.
 - An iSCSI target is identified by its name, whatever the portal, and its disks by their serial numbers, whatever the target. _tgt_ and FreeBSD's _ctld_ assign the same default serial numbers on every server,
-  so there a serial number counts only if you have set it. Disks that are added to a target later are recognized from the next start of an agent.
-- *An NBD export has no identity.* Only the same server address is refused. Make sure that no second pool uses another name or address of the server, and that the server does not export a disk twice.
+  so their default serial numbers are ignored. Disks that are added to a target later are recognized from the next start of an agent.
+- *An NBD export has no identity.* A duplicate is detected only if the server address is identical. Make sure that no second pool uses another name or address of the server, and that the server does not export a disk twice.
 
 If the directory is left over from a cluster that no longer exists, the refusal names the file. Remove that file to use the directory again. Never remove it to bypass any other refusal.
 
@@ -216,8 +216,8 @@ Until the copy is complete, it has the tag _domus.old-from=0_ and does not count
 A disk with several paths needs _multipathd_ (package _multipath-tools_) on each node. *multipath -ll* must show the disk there before you create the group on
 _/dev/mapper/NAME_. Guests do not notice when a path fails or returns. A permanently removed path counts as failed until the agent restarts.
 
-When all paths have failed, guests wait as long as *no_path_retry* in _/etc/multipath.conf_ specifies. Set it to a number, such as 12 (one minute). With *queue*, a volume cannot be
-taken from such a node until the node is off, because queued writes could still reach the disk.
+When all paths have failed, guests wait as long as *no_path_retry* in _/etc/multipath.conf_ specifies. Set it to a number, such as 12 (one minute). With *queue*, such a node cannot
+release its volumes until it is off, because queued writes could still reach the disk.
 
 ## Persistent reservations
 
@@ -330,7 +330,7 @@ the proof that it is off, prevent two nodes from writing to one disk.
 
 # LIMITS
 
-No pool can cut off *another* node that is still writing; that requires a fence device. A pool supports about 1,000 volumes, so use
+Pools do not replace fencing: only a fence device stops *another* node that is still writing. A pool supports about 1,000 volumes, so use
 several pools for more. On file systems without preallocation, creating a volume takes as long as writing it.
 
 # SEE ALSO

@@ -234,7 +234,7 @@ void cli_warn_old(struct cli *cli, const struct reply *r)
 		return;
 	}
 	cli_error(cli, 0,
-		  "not current: this node has no quorum or has not caught up, and shows its state as of index %llu",
+		  "not current: this node has no quorum or has not caught up, so its data may be stale (ledger entry %llu)",
 		  (unsigned long long)r->index);
 }
 
@@ -242,7 +242,7 @@ void cli_watch_current(struct cli *cli, const struct reply *r)
 {
 	if (r->current && cli->warned && !cli->leaves) {
 		cli->warned = false;
-		cli_error(cli, 0, "current again at index %llu", (unsigned long long)r->index);
+		cli_error(cli, 0, "up to date again (ledger entry %llu)", (unsigned long long)r->index);
 	}
 	cli_warn_old(cli, r);
 }

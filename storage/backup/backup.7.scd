@@ -22,7 +22,7 @@ A repository is a directory that the nodes mount under one path. *repository cre
 
 *--to* and *--in* take a repository's name. Without *--to* a backup goes where the guest's schedule, last backup or job points, or to the only repository. Without *--in*, Domus searches all repositories and the target directory of the guest's schedule. Any node can list, verify, delete and restore. A node that sees the repository does the work and records an event. Members of the group _domus_ may do all of this except restore.
 
-Root may also give a path. It need not be a repository. With *--in* _PATH_ the command reads the directory itself, and needs no quorum. For *--to* _PATH_ name a directory below the mount point, so that a missing mount is a failure.
+Root may also give a path. It need not be a repository. With *--in* _PATH_ the command reads the directory itself, and needs no quorum. With *--to* _PATH_, use a subdirectory of the mount point, so that the backup fails if the share is not mounted.
 
 *repository check* looks for missing mounts, and for backups that lack a file or that a verification has found damaged. With *--full* it reads all backups. *repository delete* only unregisters the repository. If its storage is replaced, run *repository create* again with *--force*.
 
@@ -36,11 +36,11 @@ Backups made by an earlier release have no cluster ID. They belong to this clust
 
 # CREATING BACKUPS
 
-A backup holds the guest's disks and UEFI variables as they were at one moment, its cloud-init seed, definition, facts and schedule, and the rules about it. The TPM's state is read just after that moment. ISOs, volumes that guests share, snapshots and saved memory are left out.
+A backup holds the guest's disks and UEFI variables as they were at one moment, its cloud-init seed, definition, facts and schedule, and the rules that apply to it. The TPM's state is read just after that moment. ISOs, volumes that guests share, snapshots and saved memory are left out.
 
-If the guest has *guest_agent* and its agent answers, its file systems are frozen for that moment, and *backup list* says "frozen". They are thawed even if the node's agent dies. Otherwise the backup is crash-consistent.
+If *guest_agent* is on and the QEMU guest agent responds, the guest's file systems are frozen for that moment, and *backup list* says "frozen". They are thawed even if domus-agentd dies. Otherwise the backup is crash-consistent.
 
-A backup is incremental to the newest one in its directory, also after a migration. A disk is copied in full after a stop or a crash, when the disk is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Changed blocks (dirty bitmaps) are tracked for up to four backup targets per guest. A stopped guest always gets a full backup.
+A backup is incremental, based on the guest's previous backup in that repository, even after a migration. A disk is copied in full after a stop or a crash, when the disk is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Changed blocks (dirty bitmaps) are tracked for up to four backup targets per guest. A stopped guest always gets a full backup.
 
 Backups use copy-before-write: a block is backed up before the guest may overwrite it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s.
 
@@ -62,8 +62,8 @@ A migration, a start, a stop or any change of the guest's devices or volumes int
 *bandwidth*=_SIZE_
 	The limit per second for each backup, such as 50M. A node runs one scheduled backup at a time.
 
-*verify*=_DAYS_d
-	The interval at which all backups of the job are verified. Damage raises the alert _backup-damaged_.
+*verify*=_DAYS_*d*
+	The interval at which all backups of the job are verified. Damage raises the alert *backup-damaged*.
 
 *enabled*=yes|no
 
@@ -73,7 +73,7 @@ A new job runs immediately; changing a job does not run it. *backup job run* run
 
 A failed backup is retried after an hour. *domus status* shows an alarm from a failure until the next success, *backup cancel* or the end of the schedule. A backup that is 12 hours late has an alarm too, and raises the alert _backup-overdue_.
 
-*guest show --json* has the key *backups*: the schedule, *due_us*, the id *last* with its location *last_in*, and why it *failed*. *wanted* is the index of the request in progress (*to*, *full* and *scheduled* describe it), and *fulfilled* that of the last one that succeeded.
+*guest show --json* has the key *backups*: the schedule, *due_us* (the next run), *last* (the last backup's id), *last_in* (its repository) and *failed* (the last error). *wanted* is the number of the ledger entry that requested the running backup, which *to*, *full* and *scheduled* describe. *fulfilled* is that number for the last successful backup.
 
 # RETENTION
 
@@ -104,7 +104,7 @@ Nothing is overwritten. A replaced volume stays as _NAME_-replaced, with its sna
 
 A missing guest also gets its schedule back; an existing one keeps its own. A guest restored with *--as* has no schedule. Placement rules are shown but not applied.
 
-The checksums cover the disks, not backup.json, and find damage, not forgery. Restore only from directories that you trust as you trust root: a definition can name files of the host. Where *verify* finds damage it leaves a file _DISK_.damaged, and the next backup copies that disk whole.
+The checksums cover the disks, not backup.json, and find damage, not forgery. Restore only from directories that you trust as you trust root: a definition can refer to files on the host. Where *verify* finds damage it leaves a file _DISK_.damaged, and the next backup copies that disk whole.
 
 Until all nodes are updated from an earlier release, restored volumes get new names, and an incremental disk is first merged in $TMPDIR or /var/tmp.
 
@@ -131,7 +131,7 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 - A guest that lacks a volume is defined without it, and is not started. The exit status is 1 then.
 - Guests, volumes, alerts and fence devices that already exist in this cluster are unchanged, including a guest that was renamed. Rules and facts are set.
 - A guest is not started if one of its disks was created empty, cloned, imported, or restored from an older backup on the new cluster. The plan shows the restore command to run.
-- Such guests are held back. Their backups are suspended, so that a backup of the wrong disks does not become the newest. *status* lists them, and a start is refused. One that runs already keeps running. A restore of any backup ends the hold. *guest start --force* accepts the present disks instead.
+- Guests that lack a volume or have such a disk are held back (blocked from starting). Their backups are suspended, so that a backup of the wrong disks does not become the newest. *status* lists them, and a start is refused. One that runs already keeps running. Restoring any backup of the guest unblocks it. *guest start --force* accepts the present disks instead.
 - Once a run with *--old-cluster-is-off* has ended, further runs change neither the guests that it restored nor the rules.
 - Facts and fence devices go to the nodes of the same names.
 - A failure does not stop the other steps. Run the command again to continue.
@@ -145,7 +145,7 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 *--configuration* _FILE_
 	Takes an earlier configuration, or chooses among several clusters. A cluster is ignored if another cluster has adopted its backups.
 
-Volumes on local storage are restored when the command runs on the node of that name. For replicated pools see *domus-copies*(7). Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
+To restore volumes on local storage, run the command on the node that has the name of their original node. For replicated pools see *domus-copies*(7). Adopted volumes lose their snapshots and saved memory, whose files stay in the pool.
 
 # SAVED MEMORY
 
@@ -190,7 +190,7 @@ qemu-img convert -O raw REPOSITORY/web1/ID/disk0.qcow2 disk0.raw
 
 A directory _ID_.partial is unfinished, and the next backup of that name removes it. So give each running cluster a repository of its own.
 
-_REPOSITORY_/.domus/_CLUSTER-ID_/ holds the configurations as _TIME_.json, and the templates' disks. Such a file has *version* 1 and its *content* in the clear. *sealed* is hex: a nonce of 12 bytes, a tag of 16, and the secrets in AES-256-GCM. The additional data is *content* as compact ASCII JSON with sorted keys. The key is scrypt (N=131072, r=8, p=1) of the passphrase and *salt*.
+_REPOSITORY_/.domus/_CLUSTER-ID_/ holds the configurations as _TIME_.json, and the templates' disks. Each file has the keys *version* (1), *content* (not encrypted) and *sealed*. The last is hex: a nonce of 12 bytes, a tag of 16, and the secrets in AES-256-GCM. The associated data is *content* as compact ASCII JSON with sorted keys. The key is scrypt (N=131072, r=8, p=1) of the passphrase and *salt*.
 
 # SEE ALSO
 

@@ -123,10 +123,10 @@ const struct cli_verb cli_fence_verbs[] = {
 	  "set the node's fence device; @FILE reads a value from a file", run_set, 0 },
 	{ "test", "NODE", 1, 1, 0, "query the node's power state, without changing it", run_test, 0 },
 	{ "add", "NODE LEVEL|fabric AGENT [KEY=VALUE|KEY=@FILE]...", 3, -1, OPT(FORCE),
-	  "add a fence device; all devices of one level must succeed", fence_add, 0 },
+	  "add a fence device to a level; fabric: one that cuts off storage", fence_add, 0 },
 	{ "remove", "NODE DEVICE", 2, 2, 0, "remove an added device, by its number", fence_remove, 0 },
 	{ "show", "NODE", 1, 1, OPT(CURRENT), "show the node's devices with their numbers and levels", fence_show, 0 },
-	{ "tune", "NODE KEY=VALUE...", 2, -1, 0, "set retries=N, delay=TIME or patience=TIME", fence_tune, 0 },
+	{ "tune", "NODE KEY=VALUE...", 2, -1, 0, "set retries=N, delay=TIME or patience=TIME (until the next level starts)", fence_tune, 0 },
 	{ "outlets", "AGENT [KEY=VALUE|KEY=@FILE]...", 1, -1, 0, "list the outlets of a device", fence_outlets, 0 },
 	{ "history", "[NODE]", 0, 1, OPT(CURRENT), "show past fencing actions and their results", fence_history, 0 },
 	{ 0 }

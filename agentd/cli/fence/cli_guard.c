@@ -158,7 +158,7 @@ static int run_off(struct cli *cli)
 
 const struct cli_verb cli_guard_verbs[] = {
 	{ "on", "", 0, 0, OPT(SOFTDOG),
-	  "arm each node's watchdog; a node without quorum then freezes its guests", run_on, 0 },
+	  "arm each node's watchdog; a node without quorum then pauses its guests", run_on, 0 },
 	{ "off", "", 0, 0, 0,
 	  "disarm the watchdogs; a lost node's guests wait for a fence device or an operator",
 	  run_off, 0 },

@@ -357,7 +357,7 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "install", "NAME [KEY=VALUE...]", 1, -1, INSTALL_OPTIONS, "install a new guest from an ISO, a cloud image or the network", guest_install, 0 },
 	{ "stay", "GUEST", 1, 1, 0, "cancel its migration", run_stay, 0 },
 	{ "manage", "GUEST domus|pacemaker|nobody", 2, 2, 0, "choose who starts, restarts and migrates it", run_manage, 0 },
-	{ "clear", "GUEST...", 1, CLI_GUESTS, 0, "clear its failure count; restarts it if repeated failures held it", run_clear, 0 },
+	{ "clear", "GUEST...", 1, CLI_GUESTS, 0, "clear its failure count; restarts it if too many failures stopped it", run_clear, 0 },
 	{ "console", "GUEST [PORT]", 1, 2, 0, "attach to its serial console; Ctrl-] exits", guest_console, 0 },
 	{ "vnc", "GUEST [PORT|-]", 1, 2, 0, "forward its screen to a local VNC port", guest_vnc, 0 },
 	{ "screenshot", "GUEST [FILE|-]", 1, 2, 0, "save its screen as a PNG file", guest_screenshot, 0 },

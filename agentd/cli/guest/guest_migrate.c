@@ -66,7 +66,7 @@ static void say_restart(const struct follow *f, const json_t *g, struct buf *tex
 
 	buf_printf(text, "%s has stopped, and restarts %s", f->name, show_reason(g));
 	if ((uint64_t)cli_int(before, "index") > f->since)
-		buf_printf(text, "; before that: %s", cli_str(before, "text"));
+		buf_printf(text, "; cause: %s", cli_str(before, "text"));
 }
 
 static enum verdict look(struct follow *f, const struct reply *r, struct buf *text)

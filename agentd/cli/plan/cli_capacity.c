@@ -232,6 +232,6 @@ static int run_capacity(struct cli *cli)
 
 const struct cli_verb cli_capacity_verbs[] = {
 	{ "", "[FACT]", 0, 1, OPT(LOSSES) | OPT(FROM) | OPT(RULES) | OPT(CURRENT),
-	  "show which node failures the cluster tolerates (N+1), or which racks", run_capacity, 0 },
+	  "show which failures the cluster tolerates: of nodes (N+1), or of racks", run_capacity, 0 },
 	{ 0 }
 };

@@ -476,7 +476,7 @@ const struct cli_verb cli_pool_verbs[] = {
 	{ "check", "POOL", 1, 1, 0, "compare the pool's contents with the cluster's records", run_pool_check, 0 },
 	{ "create", "NAME [PATH]", 1, 2, OPT(LVM) | OPT(RESERVATIONS) | OPT(DRBD) | OPT(NBD) | OPT(ISCSI), "create a pool: a directory, LVM, DRBD, NBD or iSCSI",
 	  run_pool_create, 0 },
-	{ "accept", "POOL", 1, 1, OPT(YES), "use this node's empty directory for the pool", pool_run_accept, 0 },
+	{ "accept", "POOL", 1, 1, OPT(YES), "confirm that its empty directory here is no unmounted share", pool_run_accept, 0 },
 	{ "delete", "POOL", 1, 1, 0, "remove a pool that has no volumes", run_pool_delete, 0 },
 	{ 0 }
 };
