@@ -195,11 +195,25 @@ struct device *draft_nic(struct draft *d, struct item *at, const char *name, con
 			draft_fail(d, NULL, "--bridge: %s", err.text);
 	}
 	keys_put(nic->keys, "bridge", wished ?: bridge);
+	json_object_set_new(d->networks, name, json_true());
 	if (!wished && strcmp(name, bridge))
 		draft_warn(d, at, "the NIC%s%s gets bridge %s, which may be another network%s",
 			   *name ? " on " : "", name, bridge,
 			   d->wishes->has_options ? "; --bridge names another" : "");
 	return nic;
+}
+
+void draft_check_bridges(struct draft *d)
+{
+	_cleanup_(mem_freep) char *copy = mem_strdup(d->wishes->bridge);
+
+	for (char *rest = copy, *new; (new = strsep(&rest, ","));) {
+		const char *old = strsep(&new, "=");
+
+		if (new && !json_object_get(d->networks, old))
+			draft_warn(d, NULL, "--bridge %s=%s has no effect: no NIC is on %s", old,
+				   new, old);
+	}
 }
 
 void draft_check_model(struct draft *d, struct device *nic, struct item *model)

@@ -23,7 +23,8 @@ struct device {
 struct draft {
 	const struct foreign_wishes *wishes;
 	json_t *keys, *notes;
-	json_t *lines; /* from which each of @keys comes */
+	json_t *lines;    /* from which each of @keys comes */
+	json_t *networks; /* their names are the keys */
 	VEC(struct device *) devices;
 	struct device *boot_disk; /* what "disk" in the boot order means; NULL: the first one */
 	struct err err;           /* the first failure; a reader may go on after it */
@@ -89,6 +90,8 @@ struct device *draft_device(struct draft *d, struct item *at, enum device_kind k
 			    const char *address);
 /* A card on the network @name. @bridge is the host's bridge for it, or "" if that is not known. */
 struct device *draft_nic(struct draft *d, struct item *at, const char *name, const char *bridge);
+/* After all NICs: warns of each OLD in the wish "OLD=NEW" that no NIC has. */
+void draft_check_bridges(struct draft *d);
 /* Warns if the file names a @model that was not understood. */
 void draft_check_model(struct draft *d, struct device *nic, struct item *model);
 /* Warns that the disk's controller becomes virtio-scsi. */

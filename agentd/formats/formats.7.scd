@@ -34,7 +34,7 @@ A file can name any file on the node as a disk or a kernel, so inspect an untrus
 # OPTIONS
 
 *--dry-run*
-	Print the definition and what would happen to each disk. With *--json* the result is {format, definition, sources, notes}.
+	Print the definition and what would happen to each disk. A disk that would make the command fail is a warning here. With *--json* the result is {format, definition, sources, notes}.
 
 *--adopt*
 	Use the disks in place, as volumes. A logical volume in a pool's volume group, and _NAME_.raw or _NAME_.qcow2 in a pool's directory, keep their names. Any other raw or qcow2

@@ -298,19 +298,25 @@ static struct item *choose_system(struct draft *d, struct item *parent)
 	const char *wish = d->wishes->machine;
 	_cleanup_(buf_free) struct buf names = { 0 };
 	struct item *chosen = NULL;
-	int count = 0;
+	int count = 0, namesakes = 0;
 
+	item_take(parent, "@id");
 	for (ITEM_EACH(it, parent, "VirtualSystem")) {
 		buf_printf(&names, "%s%s", count++ ? ", " : "", name_of(it));
-		if (!chosen &&
-		    (!wish || !strcmp(wish, name_of(it)) || !strcmp(wish, item_peek(it, "Name"))))
+		if (!chosen && (!wish || !strcmp(wish, name_of(it))))
 			chosen = it;
 	}
+	for (ITEM_EACH(it, chosen || !wish ? NULL : parent, "VirtualSystem"))
+		if (!strcmp(wish, item_peek(it, "Name")) && !namesakes++)
+			chosen = it;
 	if (!count)
 		draft_fail(d, parent,
 			   "the file describes no virtual machine: it has no VirtualSystem");
 	else if (!chosen)
 		draft_fail(d, NULL, "the file has no machine %s, only %s", wish, buf_cstr(&names));
+	else if (namesakes > 1)
+		draft_fail(d, NULL, "%d machines are called %s; give --machine an id: %s",
+			   namesakes, wish, buf_cstr(&names));
 	else if (count > 1 && !wish)
 		draft_fail(d, NULL, "the file has %d machines; choose one with --machine: %s",
 			   count, buf_cstr(&names));

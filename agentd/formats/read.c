@@ -12,10 +12,24 @@
 #define SECRET_NAME \
 	"*pass*|*pwd*|*secret*|*key?(s|safe)|*token*|*cookie*|*guestinfo*|*encryption*|*value"
 
-/* Devices that a guest would miss. */
-#define HOST_DEVICES \
-	"hostdev|filesystem|hostpci+([0-9])|pci|usb+([0-9])|usbdev|virtiofs+([0-9])|p9|" \
-	"pciPassthru+([0-9])"
+/* What a guest would miss, by the name of the item and of its parent. */
+static const struct {
+	const char *parent, *name, *value, *follows;
+} missed[] = {
+	{ "*",
+	  "hostdev|filesystem|hostpci+([0-9])|pci|usb+([0-9])|usbdev|virtiofs+([0-9])|p9|"
+	  "pciPassthru+([0-9])",
+	  "*", "the guest loses this device of the host" },
+	{ "disk|source", "encryption", "*", "the guest would see the encrypted data" },
+	{ "disk", "shareable", "*", "the disk belongs to this guest alone" },
+	{ "disk", "transient", "*", "what the guest writes is kept" },
+	{ "@(ide|sata|scsi|virtio)+([0-9])", "snapshot", "1|on|yes|true",
+	  "what the guest writes is kept" },
+	{ "*", "mode", "*nonpersistent", "what the guest writes is kept" },
+	{ "interface|net+([0-9])", "vlan|trunks", "*", "the NIC loses these VLANs" },
+	{ "net+([0-9])", "firewall", "1|on|yes|true", "no firewall of the host protects the NIC" },
+	{ "interface", "filterref", "*", "no firewall of the host protects the NIC" },
+};
 
 static void add_label(const struct item *it, struct buf *out)
 {
@@ -49,11 +63,13 @@ static void note_unused(struct draft *d, struct item *it, bool minor)
 	_cleanup_(buf_free) struct buf what = { 0 };
 
 	describe(it, &what);
-	if (item_fits(it->name, HOST_DEVICES)) {
-		draft_warn(d, it, "%s is left out: the guest loses this device of the host",
-			   buf_cstr(&what));
-		return;
-	}
+	for (size_t i = 0; i < ARRAY_SIZE(missed); i++)
+		if (item_fits(it->name, missed[i].name) &&
+		    item_fits(it->parent->name, missed[i].parent) &&
+		    item_fits(item_peek(it, ""), missed[i].value)) {
+			draft_warn(d, it, "%s is left out: %s", buf_cstr(&what), missed[i].follows);
+			return;
+		}
 	draft_note(d, it, "%s%s", buf_cstr(&what), minor ? "" : " is left out");
 	if (minor)
 		json_object_set_new(json_array_get(d->notes, json_array_size(d->notes) - 1),
@@ -118,6 +134,7 @@ static void draft_free(struct draft *d)
 	json_decref(d->keys);
 	json_decref(d->notes);
 	json_decref(d->lines);
+	json_decref(d->networks);
 }
 
 int foreign_read(const struct format *format, const struct buf *text,
@@ -127,7 +144,8 @@ int foreign_read(const struct format *format, const struct buf *text,
 	_cleanup_(draft_free) struct draft d = { .wishes = wishes,
 						 .keys = json_object(),
 						 .notes = json_array(),
-						 .lines = json_object() };
+						 .lines = json_object(),
+						 .networks = json_object() };
 	json_auto_t *sources = NULL;
 
 	if (strlen(buf_cstr(text)) != text->len)
@@ -141,6 +159,7 @@ int foreign_read(const struct format *format, const struct buf *text,
 	if (d.devices.n > DEVICES_MAX)
 		draft_fail(&d, d.devices.v[DEVICES_MAX]->item, "the file has more than %d devices",
 			   DEVICES_MAX);
+	draft_check_bridges(&d);
 	if (!d.err.code)
 		sources = draft_settle(&d);
 	if (!d.err.code)

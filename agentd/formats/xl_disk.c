@@ -111,7 +111,8 @@ void xl_disk_attach(struct draft *d, struct device *disk, const char *ide)
 	if (item_fits(vdev, "sd*")) {
 		keys_put(disk->keys, "bus", "scsi");
 		draft_warn_scsi(d, disk->item);
-	} else if (ide && whole && disk->place && disk->place <= emulated) {
+	} else if (whole && disk->place && disk->place <= emulated &&
+		   !keys_flag(disk->keys, "readonly")) {
 		keys_put(disk->keys, "bus", ide);
 		if (!item_fits(vdev, "hd*"))
 			draft_warn(d, disk->item,

@@ -58,6 +58,19 @@ static const struct {
 	  "'bus':'virtio'", "warning" },
 	{ OVF("<Disk diskId='x' fileRef='f' disk-interface='VirtIO_SCSI'/>", DISK("x"), ""),
 	  "'bus':'scsi'", "warning" },
+	{ HVM("'/a,,xvdb,r'"), "/dev/vd*", "/dev/sd*" },
+	/* what the other program did for the guest */
+	{ DEVICES("<disk><source file='/a'/><encryption format='luks'/></disk>"),
+	  "encrypted data','warning':true", NULL },
+	{ DEVICES("<disk><source file='/a'/><transient/></disk>"), "is kept','warning':true",
+	  NULL },
+	{ "memory: 64\nscsi0: /a,snapshot=1", "is kept','warning':true", NULL },
+	{ "memsize=64\nscsi0:0.mode=independent-nonpersistent\n" VMX("scsi0:0"),
+	  "is kept','warning':true", NULL },
+	{ "memory: 64\nnet0: virtio,bridge=br0,trunks=1;2", "VLANs','warning':true", NULL },
+	{ "memory: 64\nnet0: virtio,bridge=br0,firewall=1", "protects the NIC','warning':true",
+	  NULL },
+	{ "memory: 64\nnet0: virtio,bridge=br0,firewall=0", "'nics'", "warning" },
 	/* firmware and machine */
 	{ LOADER("/OVMF_CODE.secboot.fd", "<nvram template='/OVMF_VARS.fd'/>"), "'firmware':'uefi'",
 	  "secure_boot" },
@@ -161,6 +174,31 @@ static void test_one_of_several_machines(void **state)
 	assert_int_equal(json_array_size(json_object_get(read, "notes")), 0);
 }
 
+/* An option that would choose by chance is refused, and one that matches nothing is reported. */
+static void test_options_that_do_not_fit(void **state)
+{
+	_cleanup_(buf_free) struct buf twins = { 0 }, conf = { 0 };
+	json_auto_t *read = NULL;
+	struct err err;
+
+	(void)state;
+	buf_str(&twins,
+		"<Envelope><VirtualSystemCollection>" SYSTEM("a", "", "<Name>x</Name>")
+			SYSTEM("b", "", "<Name>x</Name>") "</VirtualSystemCollection></Envelope>");
+	assert_int_equal(foreign_read(&format_ovf, &twins,
+				      &(struct foreign_wishes){ .machine = "x" }, &read, &err),
+			 -EINVAL);
+	assert_non_null(strstr(err.text, "an id: a, b"));
+	buf_str(&conf, "name: a\nmemory: 64\nnet0: virtio,bridge=lan");
+	assert_int_equal(foreign_read(&format_proxmox, &conf,
+				      &(struct foreign_wishes){ .bridge = "lna=br1,lan=br2" },
+				      &read, NULL),
+			 0);
+	assert_int_equal(json_array_size(json_object_get(read, "notes")), 1);
+	assert_non_null(strstr(keys_text(json_array_get(json_object_get(read, "notes"), 0), "text"),
+			       "no NIC is on lna"));
+}
+
 static void test_writers_name_the_boot_disk(void **state)
 {
 	json_auto_t *guest =
@@ -182,6 +220,7 @@ int main(void)
 		cmocka_unit_test(test_cases),
 		cmocka_unit_test(test_refusals_name_the_way),
 		cmocka_unit_test(test_one_of_several_machines),
+		cmocka_unit_test(test_options_that_do_not_fit),
 		cmocka_unit_test(test_writers_name_the_boot_disk),
 	};
 

@@ -198,7 +198,9 @@ static int plan_one(struct bring *b, struct brought *one)
 	if (one->way == BRING_NO_MEDIUM)
 		json_object_clear(drive);
 	json_array_append_new(json_object_get(b->read, "notes"),
-			      json_pack("{s:i, s:o}", "line", line, "text", sentence(one, &why)));
+			      json_pack("{s:i, s:o, s:o*}", "line", line, "text",
+					sentence(one, &why), "warning",
+					one->way == BRING_NOT ? json_true() : NULL));
 	return 0;
 }
 
