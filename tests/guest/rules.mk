@@ -5,6 +5,12 @@ GUEST_SRC := $(addprefix tests/guest/,init.c web.c counter.c port.c)
 # Downloaded once, for all kinds of builds.
 GUEST_CACHE := $(BUILD)/cache/guest
 
+ifdef SAN
+LAB_NEEDS += $(B)/cache/guest
+$(B)/cache/guest: | $(GUEST_CACHE)/package
+	@mkdir -p $(@D) && ln -sfn $(abspath $(GUEST_CACHE)) $@
+endif
+
 LAB_NEEDS += $(GUEST)/vmlinux $(GUEST)/initrd.img
 
 $(GUEST)/init: $(GUEST_SRC) tests/guest/guest.h
