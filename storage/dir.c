@@ -143,7 +143,7 @@ static int tell_absent(const struct job *j, struct err *ret)
 	bool copy = w->op == STORAGE_CREATE;
 	const char *format = copy ? w->from.format : w->stored;
 
-	return err_set(ret, -ENOENT, "%s %s/%s.%s: there is no such file: put it back, or mount the storage", copy ? "copy" : op_rows[w->op].what,
+	return err_set(ret, -ENOENT, "%s %s/%s.%s: there is no such file: mount the storage, or restore a backup", copy ? "copy" : op_rows[w->op].what,
 		       j->dir->path, copy ? w->from.volume : w->volume, *format ? format : "raw or .qcow2");
 }
 

@@ -194,7 +194,8 @@ int apply_guest_restore(struct model *m, const struct command *c, struct err *re
 			template_note_origin(m, g, c->from, c->epoch);
 			backup_restore_schedule(m, g, c);
 		}
-		if (g->recovery == RECOVERY_PENDING)
+		/* Only a whole restore brings the facts. After that of one disk the others may be empty. */
+		if (g->recovery == RECOVERY_PENDING && c->with_facts)
 			restore_set_recovery(g, RECOVERY_NONE);
 		backup_jobs_follow(m, g);
 		guest_note(m, g, apply_wanted(c, SAY("restored from backup ", c->detail)).text);

@@ -131,7 +131,7 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 - A guest that lacks a volume is defined without it, and is not started. The exit status is 1 then.
 - Guests, volumes, alerts and fence devices that already exist in this cluster are unchanged, including a guest that was renamed. Rules and facts are set.
 - A guest is not started if one of its disks was created empty, cloned, imported, or restored from an older backup on the new cluster. The plan shows the restore command to run.
-- Guests that lack a volume or have such a disk are held back (blocked from starting). Their backups are suspended, so that a backup of the wrong disks does not become the newest. *status* lists them, and a start is refused. One that runs already keeps running. Restoring any backup of the guest unblocks it. *guest start --force* accepts the present disks instead.
+- With *--old-cluster-is-off*, guests that lack a volume or have such a disk are held back (blocked from starting). Their backups are suspended, so that a backup of the wrong disks does not become the newest. *status* lists them, and a start is refused. One that runs already keeps running. Restoring any whole backup of the guest unblocks it; *--only* does not. *guest start --force* accepts the present disks instead.
 - Once a run with *--old-cluster-is-off* has ended, further runs change neither the guests that it restored nor the rules.
 - Facts and fence devices go to the nodes of the same names.
 - A failure does not stop the other steps. Run the command again to continue.

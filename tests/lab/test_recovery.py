@@ -116,6 +116,9 @@ def test_no_guest_starts_on_other_data_than_its_newest_backup(own):
     for words in (("guest", "start", "web"), ("plan", "start", "web"), ("backup", "create", "web")):
         assert "not restored yet" in refusal(lambda: own.ask(*words)).text
     assert "it is not restored yet" in say(own, "diff", "/srv/site").stdout and "app, web" in " ".join(own.ask("status")["alarms"])
+    assert "stays held back" in say(own, "backup", "restore", "web", "--only", "disk0").stdout
+    assert own.guest("web")["recovery"] == "pending" and "not restored yet" in say(own, "guest", "clone", "web", "twin").stderr
+    own.ask("guest", "delete", "twin", "--disks", "--yes")
     own.ask("guest", "destroy", "db")
     for hint in re.findall(r"`domus (backup restore .*)`", done.stdout):
         own.ask(*hint.split())

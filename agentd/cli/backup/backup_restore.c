@@ -151,7 +151,13 @@ static void print_result(const struct restore *r, const json_t *volumes)
 	}
 	if (json_array_size(json_object_get(result, "replaced")))
 		cli_say(r->cli, "the replaced volumes stay until you delete them");
-	if (r->request)
+	if (r->request && cli_flag(r->cli, OPT_ONLY) &&
+	    !strcmp(cli_str(r->old.result, "recovery"), "pending"))
+		cli_say(r->cli,
+			"%s stays held back; run `domus cluster restore` again to see what it "
+			"lacks",
+			r->name);
+	else if (r->request)
 		cli_say(r->cli, "start the guest with `domus guest start %s`", r->name);
 	if (r->request && !r->old.result)
 		backup_print_rules(r->cli, r->view.chosen);

@@ -159,6 +159,10 @@ static void name_next_steps(const struct recovery *r)
 	const json_t *repository;
 	size_t i;
 
+	if (!r->old_is_off && r->is_own) {
+		cli_say(r->cli, "no guest was started");
+		return;
+	}
 	if (!r->old_is_off) {
 		cli_say(r->cli,
 			"no guest is started, and no fence device or backup is enabled; once "

@@ -90,8 +90,8 @@ static void name_leftover(struct restore *r, const struct volume_name *v)
 	volume = find(r, &left);
 	if (*cli_str(volume, "made_from") && !*cli_str(volume, "guest"))
 		restore_note(r,
-			     "%s/%s stays; it is from a restore that is under way or was "
-			     "interrupted",
+			     "%s/%s stays; it is from another restore, so unless that still runs, "
+			     "remove it with `domus volume delete`",
 			     left.pool, left.name);
 }
 

@@ -65,6 +65,10 @@ int clone_identity(struct change *c, const char *name)
 	json_t *nic;
 	size_t i;
 
+	if (!strcmp(cli_str(c->before.result, "recovery"), "pending"))
+		cli_error(c->cli, 0,
+			  "warning: %s is not restored yet, so its disks may be empty or outdated",
+			  c->name);
 	json_object_del(c->spec, "uuid");
 	json_object_del(c->spec, "hostname");
 	json_array_foreach(json_object_get(c->spec, "nics"), i, nic)

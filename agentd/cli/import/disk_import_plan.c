@@ -77,6 +77,8 @@ static const char *plan_link(const struct bring *b, struct brought *one)
 	if (!is_kind(pool, "dir") || stat(cli_str(pool, "path"), &folder) < 0 ||
 	    stat(one->path, &file) < 0 || !S_ISREG(file.st_mode) || file.st_dev != folder.st_dev)
 		return "it is in no pool, and not on the file system of the pool's directory";
+	if (!strcmp(format, "raw") && file.st_size % 512)
+		return "its size is no multiple of 512 bytes";
 	if (file.st_nlink > 1)
 		return "it has a second name (hard link), and may be a volume already";
 	snprintf(one->link, sizeof(one->link), "%s/%s.%s", cli_str(pool, "path"), one->volume.name,

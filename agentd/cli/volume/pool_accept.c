@@ -69,6 +69,11 @@ static int confirm(struct cli *cli, const char *path)
 	int ret = cli_call(cli, METHOD_VOLUME_LIST, NULL, &r);
 	size_t n = ret ? 0 : count_volumes(r.result, cli->args[0]);
 
+	if (n && cli_flag(cli, OPT_YES))
+		cli_error(cli, 0,
+			  "warning: this directory lacks the %zu volume%s of pool %s; see `domus "
+			  "pool check %s` and `domus backup restore`",
+			  n, n == 1 ? "" : "s", cli->args[0], cli->args[0]);
 	if (!n || cli_flag(cli, OPT_YES))
 		return ret;
 	cli_error(
