@@ -7,6 +7,9 @@
 #include <osinfo/osinfo.h>
 #ifdef __SANITIZE_ADDRESS__
 #include <sanitizer/lsan_interface.h>
+#else
+#define __lsan_disable()
+#define __lsan_enable()
 #endif
 #include <stdbool.h>
 #include <string.h>
@@ -19,16 +22,22 @@ struct systems {
 	GList *all;
 };
 
-/* libosinfo's loader leaks a few bytes, which LeakSanitizer must not take for ours. */
+/* In these two libosinfo leaks a few bytes, which LeakSanitizer must not take for ours. */
 static void load_database(OsinfoLoader *loader, GError **ret_error)
 {
-#ifdef __SANITIZE_ADDRESS__
 	__lsan_disable();
-#endif
 	osinfo_loader_process_default_path(loader, ret_error);
-#ifdef __SANITIZE_ADDRESS__
 	__lsan_enable();
-#endif
+}
+
+static OsinfoMedia *read_media(const char *path)
+{
+	OsinfoMedia *media;
+
+	__lsan_disable();
+	media = osinfo_media_create_from_location(path, NULL, NULL);
+	__lsan_enable();
+	return media;
 }
 
 struct systems *systems_load(struct err *ret_err)
@@ -146,7 +155,7 @@ static OsinfoOs *by_words(struct systems *s, const char *text, json_t *result)
 
 static OsinfoOs *by_iso(struct systems *s, const char *path, json_t *result)
 {
-	g_autoptr(OsinfoMedia) media = osinfo_media_create_from_location(path, NULL, NULL);
+	g_autoptr(OsinfoMedia) media = read_media(path);
 	g_autoptr(OsinfoOs) os = NULL; /* the database keeps it alive */
 
 	if (!media)
