@@ -16,6 +16,7 @@
 #	make check-trace	replay what the simulator's ledgers do against the models' rules
 #	make fuzz [FUZZ_SECONDS=60]	fuzz the policy language (tests/fuzz)
 #	make check-vm [K=word]	node machines: real LVM, device-mapper and watchdogs (tests/lab/vmlab.py)
+#	make check-xen [K=word]	real Xen on emulated hosts (tests/lab/xenlab.py)
 #	make check-install [K=word]	Debian's real installer, a cloud image, and hosts from packages to purge (tests/lab/real_*.py)
 #	make dist deb rpm	a tarball, or packages, in BUILD/dist, BUILD/deb, BUILD/rpm (docs/packages.md)
 #	make check-packages	lintian, and a guest in a root that has only the packages
@@ -138,11 +139,12 @@ $(B)/include/unit: private LINKS := $(ROOMS)
 
 all: $(PROGRAMS:%=$(B)/bin/%)
 
+# A dependency file names its object by $(B), since BUILD may be relative in one run and absolute in the next.
 define compile
 	@mkdir -p $(@D)
 	$(if $(V),,@echo "  CC   $<")
 	$(Q)$(CC) $(STRICT_CFLAGS) $(CPPFLAGS) $(CFLAGS) $($(OWNER).cflags) $(MADE_CFLAGS) -I$(B)/include/$(OWNER) -I$(B)/made \
-		$(call pkg_cflags,$(sort $(PKGS))) -MMD -MP -c -o $@ $<
+		$(call pkg_cflags,$(sort $(PKGS))) -MMD -MP -MT '$$(B)/$(@:$(B)/%=%)' -c -o $@ $<
 endef
 $(B)/obj/%.o: %.c
 	$(compile)
