@@ -2,7 +2,7 @@
 ROOMS += net
 net.dir := hypervisor/net
 net.may := base hypervisor spec
-net.pkg := libcrypto
+net.pkg := libcrypto libssl
 net.adapters := stream_in.c stream_out.c stream_cut.c
-net.units := tcp_left qemu_tap stream
+net.units := tcp_left qemu_tap stream relay
 test_qemu_tap.may := qemu

@@ -34,7 +34,8 @@ struct stream_in;
  */
 int stream_in_open(struct loop *loop, const struct hosts *hosts, unsigned int from,
 		   stream_in_fn *fn, void *ctx, struct stream_in **ret, struct err *ret_err);
-void stream_in_expect_tls(struct stream_in *s);        /* instead of a plain stream */
+void stream_in_expect_tls(struct stream_in *s);   /* instead of a plain stream */
+void stream_in_expect_relay(struct stream_in *s); /* a plain one of relay.h instead of QEMU's */
 const char *stream_in_host(const struct stream_in *s); /* the first at which it listens */
 uint16_t stream_in_port(const struct stream_in *s);
 void stream_in_close(struct stream_in *s); /* accepts NULL */

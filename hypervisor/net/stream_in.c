@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Streams of migrations: the target listens at all addresses of its node. */
+#include "relay.h"
 #include "stream.h"
 #include "stream_priv.h"
 
@@ -30,7 +31,7 @@ struct stream_in {
 	void *ctx;
 	char host[HOST_TEXT_MAX];
 	uint16_t port;
-	bool tls;
+	const char *magic;
 	struct ear ears[HOSTS_MAX], callers[CALLERS_MAX];
 	size_t n_ears, n_callers;
 };
@@ -72,7 +73,6 @@ static void hand_over(struct stream_in *s, size_t i)
 static void caller_ready(void *ctx, int fd, uint32_t revents)
 {
 	struct stream_in *s = ctx;
-	const char *magic = s->tls ? TLS_MAGIC : MAGIC;
 	char begin[MAGIC_LEN];
 	ssize_t n = recv(fd, begin, sizeof(begin), MSG_PEEK | MSG_DONTWAIT);
 	size_t i = 0;
@@ -80,7 +80,7 @@ static void caller_ready(void *ctx, int fd, uint32_t revents)
 	(void)revents;
 	while (s->callers[i].fd != fd)
 		i++;
-	if (n == MAGIC_LEN && memcmp(begin, magic, strlen(magic)) == 0)
+	if (n == MAGIC_LEN && memcmp(begin, s->magic, strlen(s->magic)) == 0)
 		hand_over(s, i);
 	else if (n >= 0 || (errno != EAGAIN && errno != EINTR))
 		drop_caller(s, i);
@@ -149,6 +149,7 @@ int stream_in_open(struct loop *loop, const struct hosts *hosts, unsigned int fr
 	int r = -EADDRINUSE;
 
 	s->loop = loop;
+	s->magic = MAGIC;
 	s->fn = fn;
 	s->ctx = ctx;
 	for (unsigned int i = 0; r == -EADDRINUSE && i < STREAM_PORTS; i++)
@@ -166,7 +167,12 @@ int stream_in_open(struct loop *loop, const struct hosts *hosts, unsigned int fr
 
 void stream_in_expect_tls(struct stream_in *s)
 {
-	s->tls = true;
+	s->magic = TLS_MAGIC;
+}
+
+void stream_in_expect_relay(struct stream_in *s)
+{
+	s->magic = RELAY_MAGIC;
 }
 
 const char *stream_in_host(const struct stream_in *s)

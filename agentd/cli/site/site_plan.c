@@ -4,11 +4,11 @@
 
 #include "cli/plan/plan.h"
 
+#include "base/clock.h"
 #include "spec/spec.h"
 
 #include <stdarg.h>
 #include <stdlib.h>
-#include <time.h>
 #include <unistd.h>
 
 struct site_change *site_changes_add(site_changes *changes, enum site_action action,
@@ -81,11 +81,8 @@ static void pace(struct site_plan *p)
 {
 	const int64_t each_us = US_PER_S / PROTO_RATE_PER_S * 102 / 100,
 		      burst_us = US_PER_S * 9 / 10;
-	struct timespec t;
-	int64_t now_us;
+	int64_t now_us = clock_now().us;
 
-	clock_gettime(CLOCK_MONOTONIC, &t);
-	now_us = t.tv_sec * US_PER_S + t.tv_nsec / 1000;
 	if (p->next_us < now_us - burst_us)
 		p->next_us = now_us - burst_us;
 	p->next_us += (p->cli->client.last_id - p->paced_id) * each_us;
