@@ -2,6 +2,8 @@
  * What a definition asks of a node. */
 #include "offers.h"
 
+#include "spec/spec_xen.h"
+
 #include <stdio.h>
 #include <string.h>
 
@@ -77,6 +79,8 @@ static void put_word(const char *kind, const char *list, struct buf *out)
 
 void offers_needed(const struct guest_spec *spec, const char *cpu, struct buf *out)
 {
+	if (spec->hypervisor == SPEC_XEN)
+		buf_printf(out, "hypervisor:xen xen:%s ", spec_xen_type_text(spec));
 	if (spec->firmware == SPEC_UEFI)
 		buf_str(out, "uefi ");
 	if (spec->tpm)

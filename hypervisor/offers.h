@@ -6,6 +6,7 @@
  *	vendor:NAME  of the CPU that a guest with the model "host" or "max" sees
  *	feature:NAME each feature of that CPU, but for the details of nested VMX
  *	key:BASE64   see stream_key.h
+ *	hypervisor:xen, with xen:pv, xen:pvh, xen:hvm and xen-version:MAJOR.MINOR; other nodes run QEMU
  *	qemu:MAJOR.MINOR, accel:kvm or tcg, machine:NAME, bridge:NAME, uefi, tpm */
 #ifndef DOMUS_HYPERVISOR_OFFERS_H
 #define DOMUS_HYPERVISOR_OFFERS_H
@@ -29,5 +30,8 @@ void offers_needed(const struct guest_spec *spec, const char *cpu, struct buf *o
  * without the features that the host lacks.
  */
 void offers_wished(const struct guest_spec *spec, struct buf *out);
+
+/* Appends "bridge:NAME " for each bridge of this host. */
+void offers_bridges(struct buf *out);
 
 #endif

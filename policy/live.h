@@ -10,7 +10,16 @@
 #define LIVE_LEVEL   9   /* the first level at which policy/apply goes by live_check */
 #define LIVE_CPU_MAX 512 /* bytes of a definition's "cpu" that are looked at */
 
-enum live_fault { LIVE_OK, LIVE_ACCEL, LIVE_VENDOR, LIVE_HYPERVISOR, LIVE_FEATURE, LIVE_FAULT_MAX };
+enum live_fault {
+	LIVE_OK,
+	LIVE_ACCEL,
+	LIVE_VENDOR,
+	LIVE_HYPERVISOR,
+	LIVE_FEATURE,
+	LIVE_XEN,
+	LIVE_PV,
+	LIVE_FAULT_MAX
+};
 
 /* The texts belong to the model, and last until it changes. */
 struct live_verdict {

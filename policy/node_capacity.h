@@ -25,9 +25,12 @@ uint64_t room_needed(const struct guest *g, const char *resource);
  */
 #define ROOM_QEMU_MIB  116
 #define ROOM_QCOW2_MIB 32
+/* libxl adds 1 MiB for each vCPU and 8 KiB of page tables for each MiB to these. An HVM guest has video memory. */
+#define ROOM_XEN_MIB     3
+#define ROOM_XEN_HVM_MIB 20
 
 /*
- * MiB that QEMU may take beside @g's own memory. It never needs room by itself, so it is no part of room_needed: no load, no rule and no
+ * MiB that the hypervisor may take beside @g's own memory. It never needs room by itself, so it is no part of room_needed: no load, no rule and no
  * balance counts it.
  */
 uint32_t room_overhead(const struct model *m, const struct guest *g);

@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What nodes offer and guests want. Only knowledge keeps a guest from a node: a node that has
- * reported nothing offers everything. */
+ * reported nothing offers everything that QEMU can do. */
 #ifndef DOMUS_POLICY_OFFER_H
 #define DOMUS_POLICY_OFFER_H
 
 #include "policy/model.h"
+
+#define OFFER_XEN "hypervisor:xen" /* in offers and wants; without it both mean QEMU */
 
 /* Adds the first MODEL_OFFERS_MAX of the @words, which spaces keep apart, to the sorted list. */
 void offer_add(offers *list, const char *words);
@@ -14,6 +16,8 @@ bool offer_has(const offers *list, const char *word);
 bool offer_equal(const offers *a, const offers *b);
 /* What follows @prefix in the first word that has it; "": there is none. */
 const char *offer_value(const offers *list, const char *prefix);
+/* The hypervisor that a guest with @wants needs, as a word, if @there is another one; else NULL. */
+const char *offer_other_hypervisor(const offers *there, const offers *wants);
 /* The first of @wants that @n lacks, or NULL. */
 const char *offer_lacking(const struct node *n, const offers *wants);
 

@@ -5,6 +5,7 @@
 
 #include "spec/spec_live.h"
 #include "spec/spec_place.h"
+#include "spec/spec_xen.h"
 #include "policy/lookup.h"
 #include "policy/nic.h"
 
@@ -13,6 +14,7 @@
 
 /* A request's definition, beside those that its guest has. */
 struct draft {
+	bool restores; /* a backup has its own hypervisor */
 	char *text;
 	struct guest_spec *wanted;
 	const struct guest *old; /* NULL, and so the next two: the guest is new */
@@ -79,7 +81,9 @@ static void settle_cpu(const struct model *m, struct draft *d)
 
 	if (anew)
 		free(TAKE_PTR(d->wanted->cpu));
-	if (anew || !d->old)
+	if (d->wanted->hypervisor == SPEC_XEN)
+		return;
+	if (anew || !d->old || (d->before && d->before->hypervisor))
 		definition_best_cpu(m, d->cpu);
 	else
 		STRCPY(d->cpu, (d->old->next ?: d->old)->cpu);
@@ -112,6 +116,11 @@ static bool draft_read(struct api *api, struct call *call, bool keeps_files, str
 		call_fail_err(call, &err);
 		return false;
 	}
+	spec_settle_hypervisor(d->wanted, d->restores ? NULL : d->before, definition_only_xen(m));
+	if (spec_xen_check(d->wanted, &err) < 0) {
+		call_fail(call, REPLY_BAD_REQUEST, "%s: %s", d->wanted->name, err.text);
+		return false;
+	}
 	settle_cpu(m, d);
 	return true;
 }
@@ -142,7 +151,8 @@ static void order_checked(struct api *api, struct call *call, struct command *c)
 
 	c->ok = call->params.force;
 	if (spec_parse(c->guest->spec, strlen(c->guest->spec), &whole, &err) < 0 ||
-	    nic_check(m, c->guest, &err) < 0 || definition_check_offers(m, c->guest, &err) < 0) {
+	    nic_check(m, c->guest, &err) < 0 || definition_check_offers(m, c->guest, &err) < 0 ||
+	    definition_check_volumes(m, c->guest, &err) < 0) {
 		command_free(c);
 		call_fail_err(call, &err);
 		return;
@@ -180,7 +190,7 @@ void api_guest_define(void *ctx, struct call *call)
 /* The places of devices are the backup's, and so is the CPU model if the nodes still offer it. */
 void api_guest_restore(void *ctx, struct call *call)
 {
-	_cleanup_(draft_clear) struct draft d = { 0 };
+	_cleanup_(draft_clear) struct draft d = { .restores = true };
 	const struct model *m = engine_model(((struct api *)ctx)->engine);
 	struct command c = api_command(ctx, call, CMD_GUEST_RESTORE);
 	struct err err = { 0 };

@@ -2,6 +2,7 @@
  * Methods about nodes. */
 #include "api_priv.h"
 #include "policy/node_capacity.h"
+#include "policy/offer.h"
 
 #include "base/mem.h"
 #include "policy/shutdown.h"
@@ -86,6 +87,8 @@ static void node_json(struct api *api, const struct node *n, bool whole, struct 
 	api_id_json(j, "incarnation", &n->incarnation);
 	jsonw_kv_bool(j, "leader", s.ledger.leader == n->id);
 	jsonw_kv_u64(j, "memory_mib", n->memory_mib);
+	if (offer_has(&n->offers, OFFER_XEN))
+		jsonw_kv_str(j, "hypervisor", "xen");
 	jsonw_kv_u64(j, "memory_qemu_mib", room_overhead_at(m, n->id));
 	jsonw_kv_u64(j, "memory_used_mib", model_memory_used(m, n->id));
 	jsonw_kv_str(j, "name", n->name);

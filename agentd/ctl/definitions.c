@@ -82,13 +82,28 @@ static const struct node *next_host(const struct model *m, struct map_iter *it)
 	return n;
 }
 
+static const struct node *next_qemu_host(const struct model *m, struct map_iter *it)
+{
+	const struct node *n;
+
+	do
+		n = next_host(m, it);
+	while (n && offer_has(&n->offers, OFFER_XEN));
+	return n;
+}
+
+bool definition_only_xen(const struct model *m)
+{
+	return next_host(m, &(struct map_iter){ 0 }) && !next_qemu_host(m, &(struct map_iter){ 0 });
+}
+
 static bool all_offer(const void *model, const char *word)
 {
 	struct map_iter it = { 0 };
 	const struct node *n;
 	bool any = false;
 
-	for (; (n = next_host(model, &it)); any = true)
+	for (; (n = next_qemu_host(model, &it)); any = true)
 		if (!offer_has(&n->offers, word))
 			return false;
 	return any;
@@ -103,6 +118,8 @@ static const char *remedy(const char *word)
 {
 	if (!strcmp(word, "uefi"))
 		return " (apt-get install ovmf)";
+	if (!strcmp(word, OFFER_XEN))
+		return " (see man 7 domus-xen)";
 	return !strcmp(word, "tpm") ? " (apt-get install swtpm)" : "";
 }
 
@@ -112,6 +129,8 @@ static const char *lacking_for_good(const struct model *m, const struct node *n,
 {
 	const struct offered *want;
 
+	if (offer_other_hypervisor(&n->offers, wants))
+		return offer_other_hypervisor(&n->offers, wants);
 	vec_each(want, wants)
 		if (n->offers.n && !offer_has(&n->offers, want->word) &&
 		    !cpu_flags_may_drop(m, want->word))
@@ -131,10 +150,35 @@ int definition_check_offers(const struct model *m, const struct guest *definitio
 
 		if (!word)
 			return 0;
+		if (r && offer_other_hypervisor(&n->offers, &definition->wants))
+			continue; /* a node of the right kind gives the better reason */
 		r = err_set(ret_err, -EINVAL, "no node could run %s: %s lacks %s%s",
 			    definition->name, n->name, word, remedy(word));
 	}
 	return r;
+}
+
+/* Xen's blkback takes block devices, and knows no image format and no server. */
+int definition_check_volumes(const struct model *m, const struct guest *definition,
+			     struct err *ret_err)
+{
+	for (size_t i = 0; offer_has(&definition->wants, OFFER_XEN) && i < definition->volumes.n;
+	     i++) {
+		const struct guest_volume *used = &definition->volumes.v[i];
+		const struct volume *v = model_volume(m, used->pool, used->name);
+		const struct pool *p = model_pool(m, used->pool);
+
+		if (p && (!strcmp(p->backend, "nbd") || !strcmp(p->backend, "iscsi")))
+			return err_set(ret_err, -EINVAL,
+				       "%s: a Xen guest cannot use the %s pool %s",
+				       definition->name, p->backend, p->name);
+		if (v && !strcmp(v->format, "qcow2"))
+			return err_set(ret_err, -EINVAL,
+				       "%s: a Xen guest needs raw disks, and %s/%s is qcow2; copy "
+				       "it with `domus volume clone --format raw`",
+				       definition->name, v->pool, v->name);
+	}
+	return 0;
 }
 
 void definition_lacking_json(const struct model *m, const struct guest *g, struct jsonw *j)
@@ -155,6 +199,8 @@ void definition_lacking_json(const struct model *m, const struct guest *g, struc
 			offer_lacking(n, &(g->next ?: g)->wants) ?: offer_lacking(n, &wished);
 		char feature[LIVE_CPU_MAX];
 
+		if (offer_other_hypervisor(&n->offers, &(g->next ?: g)->wants))
+			continue;
 		if (!word && live_lacks_own_feature(g->next ?: g, n, feature))
 			word = feature;
 		if (!word)
@@ -180,7 +226,7 @@ static const struct node *node_with_old_cpu(const struct model *m)
 	struct map_iter it = { 0 };
 	bool any_new = false;
 
-	while ((n = next_host(m, &it))) {
+	while ((n = next_qemu_host(m, &it))) {
 		char best[OFFERS_CPU_MAX];
 
 		offers_best_cpu(node_offers, n, best);
@@ -198,7 +244,7 @@ void definition_old_cpu_json(const struct model *m, const struct guest *g, struc
 	_cleanup_(spec_freep) struct guest_spec *spec = definition_spec(definition);
 	const struct node *n;
 
-	if (!spec || spec->cpu || offers_cpu_has_v3(definition->cpu))
+	if (!spec || spec->cpu || spec->hypervisor || offers_cpu_has_v3(definition->cpu))
 		return;
 	n = node_with_old_cpu(m);
 	jsonw_key(j, "old_cpu");

@@ -12,8 +12,13 @@ struct guest *definition_of_spec(const struct guest_spec *spec, const char *cpu)
 /* A new specification; NULL for no definition, or for one that cannot be read. */
 struct guest_spec *definition_spec(const struct guest *definition);
 
-/* The best processor model that all nodes offer; "": a node has not said what it offers. */
+/* Whether all nodes that take guests run Xen. */
+bool definition_only_xen(const struct model *m);
+/* The best processor model that all of QEMU's nodes offer; "": a node has not said what it offers. */
 void definition_best_cpu(const struct model *m, char ret[static sizeof(((struct guest *)0)->cpu)]);
+/* -EINVAL when @definition has a volume that its hypervisor cannot open. */
+int definition_check_volumes(const struct model *m, const struct guest *definition,
+			     struct err *ret_err);
 /* -EINVAL when no node offers all that @definition wants. */
 int definition_check_offers(const struct model *m, const struct guest *definition,
 			    struct err *ret_err);

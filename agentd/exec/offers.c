@@ -21,6 +21,8 @@ static void look(void *ctx)
 	env_timer(&x->conf.env, &x->offers_timer, x->offers_wait_us, look, x);
 	offer_add(&c.offers, buf_cstr(&words));
 	STRCPY(x->own_key, offer_value(&c.offers, "key:"));
+	/* Agents below level 9 would not keep QEMU's guests away, and so decide otherwise than this one. */
+	known = known && (x->conf.model->level >= 9 || !offer_has(&c.offers, OFFER_XEN));
 	if (known && exec_may_run(x) && !offer_equal(&c.offers, &n->offers))
 		x->conf.events->report(x->conf.ctx, &c);
 }

@@ -29,7 +29,8 @@ static bool all_offer(const struct model *m, const char *word)
 /* These are compared by value, and tell that a node has reported. */
 static bool is_always_written(const char *word)
 {
-	return is_kind(word, "accel:") || is_kind(word, "vendor:") || is_kind(word, "qemu:");
+	return is_kind(word, "accel:") || is_kind(word, "vendor:") || is_kind(word, "qemu:") ||
+	       is_kind(word, "hypervisor:") || is_kind(word, "xen");
 }
 
 offers outline_common_offers(const struct model *m)

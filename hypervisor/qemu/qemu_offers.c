@@ -5,11 +5,7 @@
 
 #include <ctype.h>
 #include <jansson.h>
-#include <linux/ethtool.h>
-#include <linux/sockios.h>
-#include <net/if.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 enum { MODELS = 1, FLAGS, VERSION, MACHINES };
@@ -109,29 +105,6 @@ static void probe(struct qemu *q)
 	q->children.ops->spawn(q->children.ctx, &spec, probed, q, &q->cpu_probe, NULL);
 }
 
-static bool is_bridge(int sock, const char *name)
-{
-	struct ethtool_drvinfo info = { .cmd = ETHTOOL_GDRVINFO };
-	struct ifreq req = { .ifr_data = (void *)&info };
-
-	STRCPY(req.ifr_name, name);
-	return ioctl(sock, SIOCETHTOOL, &req) == 0 && !strcmp(info.driver, "bridge");
-}
-
-static void put_bridges(struct buf *out)
-{
-	int sock = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	struct if_nameindex *all = if_nameindex();
-
-	for (const struct if_nameindex *i = all; i && i->if_name; i++)
-		if (spec_name_ok(i->if_name) && is_bridge(sock, i->if_name))
-			buf_printf(out, "bridge:%s ", i->if_name);
-	if (all)
-		if_freenameindex(all);
-	if (sock >= 0)
-		close(sock);
-}
-
 bool qemu_offers(void *drv, struct buf *out)
 {
 	struct qemu *q = drv;
@@ -145,6 +118,6 @@ bool qemu_offers(void *drv, struct buf *out)
 	if (access(QEMU_SWTPM, X_OK) == 0)
 		buf_str(out, "tpm ");
 	buf_printf(out, "key:%s accel:%s %s", q->key.shown, accel_text(q->accel), q->cpus);
-	put_bridges(out);
+	offers_bridges(out);
 	return true;
 }

@@ -192,6 +192,10 @@ Migrations, snapshots and clones include them. They need a directory or volume g
 
 Changing *secure_boot* gives the guest fresh variables, without its boot entries. The old volume is kept, and is used again if you change back.
 
+# XEN
+
+*hypervisor*, *type*, *tsc_mode* and a disk's *vdev* are in *domus-xen*(7), which also lists what a Xen guest cannot have.
+
 # SEE ALSO
 
 *domus*(8), *domus-install*(7), *domus-hypervisor*(7), *domus-migration*(7)

@@ -25,6 +25,7 @@
 #define SPEC_PORTS_MAX	 (SPEC_DISKS_MAX + SPEC_NICS_MAX)
 #define SPEC_PORTS_SPARE 8
 #define SPEC_BOOT_MAX	 8
+#define SPEC_VDEV_MAX	 8
 
 /* The slots of all drives form one row: first the disks. */
 enum { SPEC_SLOT_CDROM = SPEC_DISKS_MAX, SPEC_SLOT_VARS = SPEC_SLOT_CDROM + SPEC_CDROMS_MAX, SPEC_SLOT_TPM, SPEC_DRIVES_MAX };
@@ -40,6 +41,10 @@ enum spec_model { SPEC_VIRTIO_NET, SPEC_E1000, SPEC_E1000E, SPEC_RTL8139, SPEC_V
 enum spec_link { SPEC_LINK_UP, SPEC_LINK_DOWN };
 enum spec_firmware { SPEC_BIOS, SPEC_UEFI };
 enum spec_silence { SPEC_SILENCE_CRASH, SPEC_SILENCE_REPORT };
+/* SPEC_NO_HYPERVISOR is QEMU in a stored definition: see spec_settle_hypervisor. */
+enum spec_hypervisor { SPEC_NO_HYPERVISOR, SPEC_QEMU, SPEC_XEN };
+enum spec_xen_type { SPEC_NO_TYPE, SPEC_PVH, SPEC_PV, SPEC_HVM };
+enum spec_tsc { SPEC_TSC_DEFAULT, SPEC_TSC_NATIVE, SPEC_TSC_EMULATED };
 enum spec_clock { SPEC_UTC, SPEC_LOCAL_TIME };
 
 /* Where a drive or a card sits (spec_place.h). Invariant: a PCI device has either @port or @address, and other devices have neither. */
@@ -59,6 +64,7 @@ struct spec_disk {
 	enum spec_cache cache;
 	uint32_t iops, mib_per_s;	/* of reading and writing together */
 	char serial[21];
+	char vdev[SPEC_VDEV_MAX];	/* Xen's name for it: see spec_xen.h */
 	struct spec_place at;
 };
 
@@ -113,6 +119,11 @@ struct guest_spec {
 	bool watchdog;
 	uint32_t agent_timeout_s;	/* how long its agent may be silent; 0: it is not asked */
 	enum spec_silence on_silence;
+
+	/* Since ledger level 9: */
+	enum spec_hypervisor hypervisor;
+	enum spec_xen_type type;
+	enum spec_tsc tsc_mode;
 };
 
 /*
@@ -128,7 +139,7 @@ void spec_print(const struct guest_spec *spec, struct buf *out);
 void spec_free(struct guest_spec *spec);
 void spec_freep(struct guest_spec **spec);
 struct guest_spec *spec_copy(const struct guest_spec *spec);
-/* The first ledger level whose agents can read what spec_print writes: 4, 6 or 7. */
+/* The first ledger level whose agents can read what spec_print writes: 4, 6, 7 or 9. */
 unsigned spec_level(const struct guest_spec *spec);
 
 /* The drives that have a volume, counted from 0: disks, media, UEFI variables, TPM state. NULL behind the last. */

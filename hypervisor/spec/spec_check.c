@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Keys of a definition that contradict each other. */
 #include "spec_keys.h"
+#include "spec_xen.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -79,5 +80,5 @@ int spec_check(const struct guest_spec *s, struct err *ret_err)
 			return err_set(ret_err, -EINVAL,
 				       "\"boot\" names %s, which the guest would not have",
 				       s->boot.v[i].name);
-	return 0;
+	return spec_xen_check(s, ret_err);
 }

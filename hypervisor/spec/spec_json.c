@@ -147,6 +147,8 @@ unsigned spec_level(const struct guest_spec *spec)
 {
 	json_auto_t *root = first_form(spec);
 
+	if (spec->hypervisor)
+		return 9;
 	if (spec->watchdog || spec->agent_timeout_s || spec->on_silence)
 		return 7;
 	return root ? 4 : 6;

@@ -35,6 +35,7 @@ const struct spec_key spec_disk_keys[] = {
 	DISK(pool, word, FIRST),
 	DISK(readonly, flag, ALWAYS),
 	DISK(serial, word),
+	DISK(vdev, word),
 	DISK(volume, word, FIRST, .required = true),
 	PLACE(spec_disk, SPEC_DISKS_MAX),
 	{ 0 },
@@ -72,6 +73,7 @@ const struct spec_key spec_keys[] = {
 	TOP(firmware, choice, WORDS("bios", "uefi")),
 	TOP(guest_agent, flag, FIRST),
 	TOP(hostname, word),
+	TOP(hypervisor, choice, WORDS("", "qemu", "xen"), .exact = true),
 	TOP(initrd, path, FIRST),
 	TOP(kernel, path, FIRST),
 	TOP(machine, machine),
@@ -94,6 +96,8 @@ const struct spec_key spec_keys[] = {
 	TOP(tablet, flag),
 	TOP(tpm, flag),
 	TOP(tpm_state, state),
+	TOP(tsc_mode, choice, WORDS("default", "native", "emulated"), .exact = true),
+	TOP(type, choice, WORDS("", "pvh", "pv", "hvm"), .exact = true),
 	TOP(uefi_vars, state),
 	TOP(uuid, uuid, FIRST),
 	TOP(vcpus, number, FIRST, RANGE(1, 255)),
@@ -142,6 +146,8 @@ const char *spec_key_near(const struct spec_key *keys, const char *name)
 	if (meant.best)
 		return "memory_mib";
 	for (; keys->name; keys++) {
+		if (keys->exact)
+			continue;
 		if (strlen(name) > 2 && strcasestr(keys->name, name))
 			return keys->name;
 		meant_try(&meant, keys->name);

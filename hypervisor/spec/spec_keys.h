@@ -25,10 +25,12 @@ struct spec_key {
 	const struct spec_type *type;
 	size_t offset, size;
 	bool required;
-	bool always;              /* written also when it is zero */
-	bool first;               /* agents of level 4 know it */
-	uint32_t min, max;        /* of a number; of a list its most elements */
-	const char *const *words; /* of a choice, in the order of its enum; NULL ends them */
+	bool always;       /* written also when it is zero */
+	bool first;        /* agents of level 4 know it */
+	bool exact;        /* never suggested: similar words are common names of facts */
+	uint32_t min, max; /* of a number; of a list its most elements */
+	const char *const
+		*words; /* of a choice, in the order of its enum; "": not given; NULL ends them */
 };
 
 extern const struct spec_key spec_keys[], spec_disk_keys[], spec_volume_keys[], spec_nic_keys[];

@@ -139,11 +139,12 @@ struct guest_spec *spec_live(const struct guest_spec *runs, const struct guest_s
 	struct guest_spec *now = spec_copy(runs);
 
 	take_notes(now, wanted);
-	if (!devices)
+	if (!devices || runs->hypervisor != wanted->hypervisor)
 		return now;
 	take_sizes(now, before, wanted);
 	take_disks(now, runs, before, wanted);
-	take_media(now, runs, before, wanted);
+	if (runs->hypervisor != SPEC_XEN)
+		take_media(now, runs, before, wanted);
 	take_nics(now, runs, before, wanted);
 	now->ports = wanted->ports;
 	if (spec_ports(now) != spec_ports(runs))

@@ -50,12 +50,12 @@ static int read_choice(const struct spec_key *key, json_t *value, void *field, s
 {
 	_cleanup_(buf_free) struct buf all = { 0 };
 
-	for (int i = 0; key->words[i]; i++) {
+	for (int i = !*key->words[0]; key->words[i]; i++) {
 		if (json_is_string(value) && !strcmp(json_string_value(value), key->words[i])) {
 			*(int *)field = i;
 			return 0;
 		}
-		if (i)
+		if (all.len)
 			buf_str(&all, key->words[i + 1] ? ", " : " or ");
 		buf_printf(&all, "\"%s\"", key->words[i]);
 	}

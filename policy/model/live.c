@@ -172,6 +172,22 @@ static enum live_fault compare(const struct ends *e, struct live_verdict *v)
 	return v->needs ? LIVE_FEATURE : LIVE_OK;
 }
 
+/* A guest of Xen sees its host's CPU. Debian's Xen cannot track the pages that a PV guest writes. */
+static enum live_fault compare_xen(const struct ends *e, bool pv, struct live_verdict *v)
+{
+	if (pv && !v->saved) {
+		v->needs = v->has = "";
+		return LIVE_PV;
+	}
+	if (differs(e, "vendor:", v))
+		return LIVE_VENDOR;
+	if (differs(e, "xen-version:", v) && is_older(v->has, v->needs))
+		return LIVE_XEN;
+	v->needs = features_are_known(e) ? first_missing(e, "feature:", NULL) : NULL;
+	v->has = "";
+	return v->needs ? LIVE_FEATURE : LIVE_OK;
+}
+
 static const char *hypervisor_of(const struct guest *g, const offers *host)
 {
 	return g->hypervisor[0] ? g->hypervisor : offer_value(host, "qemu:");
@@ -192,7 +208,11 @@ struct live_verdict live_check(const struct model *m, const struct guest *g, con
 		return v;
 	}
 	e.hypervisor = hypervisor_of(g, e.from);
-	v.fault = compare(&e, &v);
+	if (offer_other_hypervisor(e.to, &g->wants))
+		return v; /* no start there either */
+	v.fault = offer_has(&g->wants, OFFER_XEN)
+			  ? compare_xen(&e, offer_has(&g->wants, "xen:pv"), &v)
+			  : compare(&e, &v);
 	return v;
 }
 
@@ -203,6 +223,8 @@ struct line live_text(const struct live_verdict *v)
 		[LIVE_VENDOR] = { "from ", " to " },
 		[LIVE_HYPERVISOR] = { "from QEMU ", " to the older " },
 		[LIVE_FEATURE] = { "without ", "" },
+		[LIVE_XEN] = { "from Xen ", " to the older " },
+		[LIVE_PV] = { "of a PV guest (type=pvh can migrate)", "" },
 	};
 
 	return line_join((const char *const[]){
@@ -214,14 +236,14 @@ void live_host(const struct model *m, const struct guest *g, offers *ret)
 {
 	const struct node *n = model_node(m, g->owner.node);
 	char cpu[LIVE_CPU_MAX];
-	bool own = live_own_cpu(g, cpu);
+	bool own = live_own_cpu(g, cpu) || offer_has(&g->wants, OFFER_XEN);
 	const struct offered *o;
 
 	if (!n)
 		return;
 	vec_each(o, &n->offers)
 		if (has_prefix(o->word, "accel:") || has_prefix(o->word, "vendor:") ||
-		    (own && has_prefix(o->word, "feature:")))
+		    has_prefix(o->word, "xen-version:") || (own && has_prefix(o->word, "feature:")))
 			offer_add(ret, o->word);
 	if (*hypervisor_of(g, &n->offers))
 		offer_add(ret, SAY("qemu:", hypervisor_of(g, &n->offers)));

@@ -3,6 +3,7 @@
 #include "policy/node_capacity.h"
 
 #include "policy/lookup.h"
+#include "policy/offer.h"
 
 #include <string.h>
 
@@ -58,6 +59,8 @@ uint32_t room_overhead(const struct model *m, const struct guest *g)
 	const struct guest_volume *v;
 	uint32_t mib = ROOM_QEMU_MIB;
 
+	if (offer_has(&g->wants, OFFER_XEN))
+		return (offer_has(&g->wants, "xen:hvm") ? ROOM_XEN_HVM_MIB : ROOM_XEN_MIB) + g->vcpus + (uint32_t)(g->memory_mib / 128);
 	vec_each(v, &g->volumes) {
 		const struct volume *volume = model_volume(m, v->pool, v->name);
 

@@ -60,6 +60,15 @@ bool offer_equal(const offers *a, const offers *b)
 	return a->n == b->n;
 }
 
+const char *offer_other_hypervisor(const offers *there, const offers *wants)
+{
+	bool xen = offer_has(wants, OFFER_XEN);
+
+	if (xen == offer_has(there, OFFER_XEN))
+		return NULL;
+	return xen ? OFFER_XEN : "hypervisor:qemu";
+}
+
 const char *offer_lacking(const struct node *n, const offers *wants)
 {
 	for (size_t i = 0; i < wants->n && n->offers.n; i++)

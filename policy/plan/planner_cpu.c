@@ -41,6 +41,12 @@ const char *planner_lacking(const struct planner *p, const struct ask *a, uint32
 	const offers *there = &p->nodes.v[node].record->offers;
 	const struct offered *want;
 
+	for (size_t i = 0; i < a->n; i++) {
+		const char *other = offer_other_hypervisor(there, &a->who[i]->record->wants);
+
+		if (other)
+			return other;
+	}
 	for (size_t i = 0; there->n && i < a->n; i++)
 		vec_each(want, &a->who[i]->record->wants)
 			if (!offer_has(there, want->word) &&

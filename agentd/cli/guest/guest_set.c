@@ -85,12 +85,27 @@ struct words {
 	struct err doubt; /* about a word that may have been meant as a setting */
 };
 
+/* Before Domus knew Xen, these were names of facts like any other. */
+static bool is_fact_without_xen(struct change *c, const char *name, const char *value)
+{
+	const struct spec_key *key = spec_key_find(spec_keys, name);
+	bool known = false;
+
+	if (!key || !key->exact || json_object_get(c->spec, name) ||
+	    !strcmp(cli_str(c->spec, "hypervisor"), "xen"))
+		return false;
+	for (const char *const *word = key->words; *word; word++)
+		known |= **word && !strcmp(*word, value);
+	return !known || is_fact_here(c, name);
+}
+
 static int sort_word(struct change *c, const char *word, struct words *w)
 {
 	_cleanup_(mem_freep) char *name = mem_strndup(word, strcspn(word, "="));
 	const char *value = word + strlen(name) + 1;
-	bool no_key =
-		verb_for(name) || (!strcmp(name, "hostname") && !cli_bool(c->spec, "cloud_init"));
+	bool no_key = verb_for(name) ||
+		      (!strcmp(name, "hostname") && !cli_bool(c->spec, "cloud_init")) ||
+		      is_fact_without_xen(c, name, value);
 	bool is_fact = is_fact_here(c, name);
 	struct err err = { 0 }, refusal;
 	struct fact fact;

@@ -8,6 +8,7 @@
 
 #include "spec/spec_live.h"
 #include "spec/spec_place.h"
+#include "spec/spec_xen.h"
 #include "policy/lookup.h"
 #include "policy/text.h"
 
@@ -306,6 +307,7 @@ static void diff(const json_t *g, const struct guest_spec *runs, struct guest_sp
 	}
 	if (id_is_none(&wanted->uuid))
 		wanted->uuid = next->uuid;
+	spec_settle_hypervisor(wanted, next, false);
 	spec_replace_disks(wanted, runs, next);
 	spec_inherit(wanted, runs, next);
 	spec_diff(next, wanted, out);
