@@ -66,9 +66,11 @@ RUNS = [
     Run("guard", "", "MAXT=7 FAULTS=1 MOVES=2", "MAXT=7 FAULTS=2 MOVES=2"),
     *variants("guard", "MAXT=9 FAULTS=2 MOVES=2", "SELF_TICK WAIT_SHORT STALE_PROOF NO_GATE FORGET "
               "SUSPEND EARLY_HAND LATE_WORD DOUBT"),
+    Run("valve", "", "", ""),
+    *variants("valve", "", "PAUSE_ONLY EARLY_HOLD LATE_HOLD DESTROY_ONLY SEND_OPEN"),
 ]
 # What is more to the rules, not less: it has to pass.
-ADDITIONS = {("ledger", ""), ("voters", ""), ("operation", ""), ("guard", ""), ("lease", ""), ("copies", ""), ("ledger", "SNAPSHOT"), ("ledger", "DOUBT")}
+ADDITIONS = {("ledger", ""), ("voters", ""), ("operation", ""), ("guard", ""), ("lease", ""), ("copies", ""), ("valve", ""), ("ledger", "SNAPSHOT"), ("ledger", "DOUBT")}
 
 Found = namedtuple("Found", "verdict states seconds peak")
 
