@@ -28,7 +28,7 @@ enum domain_state {
 	DOMAIN_LOADED,		/* has received everything; waits for activate */
 	DOMAIN_RUNNING,
 	DOMAIN_PAUSED,		/* by a person */
-	DOMAIN_FROZEN,		/* it ran, and domus-guardd has stopped it (rule G2); only cont and kill are allowed */
+	DOMAIN_FROZEN,		/* it ran, and domus-guardd has stopped it (rule G2); only cont and kill are allowed. Also Xen's after a reboot */
 	DOMAIN_SENDING,		/* still runs (or is in its last pass) while its state is sent */
 	DOMAIN_SENT,		/* everything sent and confirmed by the target; stands still until resume_source or kill */
 	DOMAIN_POWERED_OFF,	/* the guest ended itself; the process still stands, so that the cause can be read */
@@ -95,7 +95,7 @@ struct domain_info {
 	uint64_t fills[SPEC_DRIVES_MAX];
 	bool strayed;			/* the guest may have ejected a device that it should have: see driver_ops.change */
 	bool unlocked;			/* its image files are open without locks: see driver_ops.relock */
-	bool rebooted;			/* of a POWERED_OFF one: it wanted to boot anew. Not known after an agent's restart */
+	bool rebooted;			/* of a POWERED_OFF one: it wanted to boot anew. Not known after an agent's restart. Of a FROZEN one: it has */
 };
 
 struct driver_events {

@@ -43,7 +43,10 @@ is down they are not monitored. The other nodes wait 30 seconds for it, and then
 
 *--memory-mib* _N_
 	Memory for guests and for their QEMU, which counts as up to 116 MiB beside each guest's own, and 32 MiB for each qcow2 image. Default: the
-	machine's, less 512 MiB or a quarter, whichever is less.
+	machine's, less 512 MiB or a quarter, whichever is less; on a Xen host, what Xen has free.
+
+*--xen* _PROGRAM_
+	Run guests by this program instead of _domus-xen_, whatever the host runs. For tests; see *domus-xen*(7).
 
 *--socket* _SUFFIX_
 	Distinguishes this agent's local socket from others in the same network namespace.

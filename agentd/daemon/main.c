@@ -18,6 +18,7 @@
 #include "host.h"
 #include "qemu/qemu.h"
 #include "hypervisor/slice.h"
+#include "hypervisor/xen_names.h"
 #include "options.h"
 #include "pacemaker/exec.h"
 #include "proto/methods.h"
@@ -27,6 +28,7 @@
 #include "storage/lvm.h"
 #include "store/store.h"
 #include "update/updater.h"
+#include "xen/xen.h"
 
 #include <limits.h>
 #include <signal.h>
@@ -50,6 +52,8 @@ struct agent {
 	struct storage_backend lvm, drbd, reserved, iscsi;
 	const struct storage_backend *backends[7]; /* ends with NULL */
 	struct storage *storage;
+	char xen_helper[PATH_MAX];
+	struct xen_host xen; /* zero: the node runs QEMU */
 	struct driver driver;
 	struct fence_runner fence;
 	struct corosync *corosync;
@@ -196,14 +200,60 @@ static void open_repositories(struct agent *a, const struct children *children)
 	a->repositories = service_new(&(struct service_conf){ a->env, *children, a->engine, a->repository_side, a->incarnation, a->keep_helper });
 }
 
-static int open_parts(struct agent *a, struct err *ret_err)
+/* Also if that cannot be told. */
+static bool has_domains(const struct agent *a)
 {
+	struct guest_process guest;
+
+	return xen_by_hand_find(a->options.run_dir, NULL, &guest, NULL) != -ESRCH;
+}
+
+/*
+ * Guests that run decide before all else: the other driver would report them as ended. So the installation of domus-xen waits for
+ * the last guest of QEMU, and its removal keeps the agent from starting.
+ */
+static bool runs_xen(struct agent *a)
+{
+	char guests[PATH_MAX];
+
+	find_helper(XEN_PROGRAM, a->xen_helper);
+	if (a->options.xen_program)
+		STRCPY(a->xen_helper, a->options.xen_program);
+	if (has_domains(a))
+		return true;
+	snprintf(guests, sizeof(guests), "%s/guests", a->options.run_dir);
+	return (a->options.xen_program || xen_is_dom0()) && access(a->xen_helper, X_OK) == 0 && by_hand_any(guests) <= 0;
+}
+
+/* dom0 sees only its own memory and CPUs. */
+static int ask_xen(struct agent *a, struct err *ret_err)
+{
+	int r = xen_ask_host(a->xen_helper, a->options.run_dir, &a->xen, ret_err);
+
+	if (r == 0 && !a->options.has_memory)
+		a->options.memory_mib = a->xen.memory_mib;
+	a->options.cpus = a->xen.cpus;
+	return r;
+}
+
+static struct driver open_driver(struct agent *a, const struct children *children, struct err *ret_err)
+{
+	const struct options *o = &a->options;
 	char launcher[PATH_MAX];
-	struct qemu_conf qemu = { .launcher = launcher, .cgroup = a->options.cgroup, .run_dir = a->options.run_dir, .accel = a->options.accel, .console_group = PROTO_GROUP };
-	struct engine_conf conf = { .memory_mib = a->options.memory_mib, .cpus = a->options.cpus, .version = DOMUS_VERSION, .ha = ha_conf_default };
-	struct children children = child_runner_children(a->children);
+	const struct qemu_conf qemu = { .launcher = launcher, .cgroup = o->cgroup, .run_dir = o->run_dir, .accel = o->accel, .console_group = PROTO_GROUP };
+	const struct xen_conf xen = { a->xen_helper, a->keep_helper, o->run_dir, o->cgroup, PROTO_GROUP, a->xen.offers };
 
 	find_helper("domus-launch", launcher);
+	if (a->xen.cpus)
+		return xen_driver_new(&xen, &a->env, a->loop, children, &engine_driver_events, a->engine, ret_err);
+	return qemu_driver_new(&qemu, &a->env, a->loop, children, &engine_driver_events, a->engine, ret_err);
+}
+
+static int open_parts(struct agent *a, struct err *ret_err)
+{
+	struct engine_conf conf = { .version = DOMUS_VERSION, .ha = ha_conf_default };
+	struct children children = child_runner_children(a->children);
+
 	if (mkdir(a->options.run_dir, 0755) < 0 && errno != EEXIST)
 		return err_set(ret_err, -errno, "%s: the run directory cannot be made", a->options.run_dir);
 	/* Two agents with one life and one set of guests would undo each other's work, whatever their ledgers. */
@@ -211,8 +261,12 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	if (a->lock_fd < 0)
 		return a->lock_fd;
 	if (store_open(a->options.state_dir, &a->env, a->loop, &a->store, ret_err) < 0 ||
-	    incarnation_read(a->options.run_dir, &a->env, &conf.incarnation, ret_err) < 0)
+	    incarnation_read(a->options.run_dir, has_domains(a), &a->env, &conf.incarnation, ret_err) < 0)
 		return ret_err->code;
+	if (runs_xen(a) && ask_xen(a, ret_err) < 0)
+		return ret_err->code;
+	conf.memory_mib = a->options.memory_mib;
+	conf.cpus = a->options.cpus;
 	a->incarnation = conf.incarnation;
 	open_guard(a);
 	a->engine = engine_new(&conf);
@@ -222,7 +276,7 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	a->storage = storage_new(&a->env, &children, list_backends(a));
 	storage_set_secrets(a->storage, a->options.secrets_dir);
 	a->fence = pcmk_runner_new(a->options.fence_dir);
-	a->driver = qemu_driver_new(&qemu, &a->env, a->loop, &children, &engine_driver_events, a->engine, ret_err);
+	a->driver = open_driver(a, &children, ret_err);
 	return a->driver.ops ? 0 : ret_err->code;
 }
 

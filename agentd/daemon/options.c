@@ -18,6 +18,7 @@ static const struct option table[] = {
 	{ "memory-mib", required_argument, NULL, 'm' }, { "socket", required_argument, NULL, 'S' },
 	{ "debug", no_argument, NULL, 'd' },		{ "methods", no_argument, NULL, 'M' },
 	{ "version", no_argument, NULL, 'v' },		{ "help", no_argument, NULL, 'h' },
+	{ "xen", required_argument, NULL, 'x' },
 	{ NULL, 0, NULL, 0 },
 };
 
@@ -30,6 +31,7 @@ static const char help[] =
 	"  --secrets-dir DIR passwords and keys for servers of pools and images; default /etc/domus\n"
 	"  --cgroup DIR      where each guest gets a cgroup with its weight; default: none\n"
 	"  --accel WHAT      kvm, tcg, or auto: whichever works; default auto\n"
+	"  --xen PROGRAM     run guests by this domus-xen; default: the installed one on a Xen host\n"
 	"  --memory-mib N    memory for guests; default: the machine's, less 512 MiB (or a quarter, if that is less)\n"
 	"  --socket SUFFIX   tells this agent's socket from others' in one network namespace\n"
 	"  --debug           log more\n"
@@ -75,7 +77,9 @@ static int set(struct options *o, int option, const char *value)
 	case 'a':
 		o->accel = accel_parse(value);
 		return o->accel == ACCEL_INVALID ? usage("--accel must be auto, kvm or tcg", value) : 0;
+	case 'x': o->xen_program = value; return value[0] == '/' ? 0 : usage("--xen must be an absolute path", value);
 	case 'm':
+		o->has_memory = true;
 		o->memory_mib = strtoull(value, &end, 10);
 		return *end || !o->memory_mib || o->memory_mib > (1u << 24) ? usage("--memory-mib must be a number of MiB", value) : 0;
 	case 'S': o->socket = value; return 0;

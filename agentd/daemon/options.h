@@ -15,9 +15,11 @@ struct options {
 	const char *secrets_dir;	/* what this node has to show to servers */
 	const char *cgroup;		/* for the guests' cgroups, or NULL */
 	const char *socket;		/* suffix of the local socket's name, or NULL */
+	const char *xen_program;	/* instead of domus-xen, on any host; or NULL */
 	enum accel accel;
 	uint64_t memory_mib;		/* for guests; default: the machine's, less 512 MiB or a quarter, whichever is less */
 	uint32_t cpus;
+	bool has_memory;		/* @memory_mib was given */
 	bool debug;
 };
 

@@ -7,7 +7,7 @@ daemon.adapters := main.c
 # Only its main.c knows which driver runs.
 PROGRAMS += domus-agentd
 domus-agentd.main := agentd/daemon/main.c
-domus-agentd.may := daemon base policy storage hypervisor spec qemu cluster store fence pacemaker proto outline exec guard engine alert update \
+domus-agentd.may := daemon base policy storage hypervisor spec qemu xen cluster store fence pacemaker proto outline exec guard engine alert update \
 	repository ctl
 domus-agentd.install := sbin
 MANUALS += agentd/daemon/domus-agentd.8.scd

@@ -34,11 +34,13 @@ static int read_text(const char *path, char *ret, size_t size)
  * comes back in another mount namespace is told the same. The folder has to be there for that, also
  * when somebody has emptied the one around it.
  */
-static int refuse_living_guests(const char *run_dir, struct err *ret_err)
+static int refuse_living_guests(const char *run_dir, bool has_domains, struct err *ret_err)
 {
 	char guests[512];
 	int pid;
 
+	if (has_domains)
+		return err_set(ret_err, -EBUSY, "%s/incarnation is gone, but Xen may still run guests of ours: reboot this node", run_dir);
 	snprintf(guests, sizeof(guests), "%s/guests", run_dir);
 	if (mkdir(guests, 0700) < 0 && errno != EEXIST)
 		return err_set(ret_err, -errno, "%s: cannot be made: %s", guests, strerror(errno));
@@ -76,10 +78,8 @@ static int make_new(const char *run_dir, const char *path, const char *boot, con
 {
 	struct id id = id_random(env);
 	char id_string[ID_TEXT_SIZE], text[FILE_TEXT_MAX];
-	int rc = refuse_living_guests(run_dir, ret_err);
+	int rc;
 
-	if (rc < 0)
-		return rc;
 	snprintf(text, sizeof(text), "%.36s %s\n", boot, id_text(&id, id_string));
 	rc = write_new(run_dir, path, text, ret_err);
 	if (rc == 0)
@@ -87,7 +87,7 @@ static int make_new(const char *run_dir, const char *path, const char *boot, con
 	return rc;
 }
 
-int incarnation_read(const char *run_dir, const struct env *env, struct id *ret_id, struct err *ret_err)
+int incarnation_read(const char *run_dir, bool has_domains, const struct env *env, struct id *ret_id, struct err *ret_err)
 {
 	char path[600], boot[64], text[FILE_TEXT_MAX];
 
@@ -100,5 +100,5 @@ int incarnation_read(const char *run_dir, const struct env *env, struct id *ret_
 		if (id_parse(text + ID_TEXT_SIZE, ret_id) == 0)
 			return 0;
 	}
-	return make_new(run_dir, path, boot, env, ret_id, ret_err);
+	return refuse_living_guests(run_dir, has_domains, ret_err) ?: make_new(run_dir, path, boot, env, ret_id, ret_err);
 }

@@ -12,7 +12,8 @@
  * counts as proof that the guests of the one before are gone, so it is refused: -EBUSY while a process of a guest still runs
  * that has RUN_DIR/guests, this very folder, on its command line, in whatever mount namespace; another negative errno when
  * that cannot be found out. RUN_DIR must exist. May block briefly (local files only).
+ * The caller says whether the host @has_domains of Xen that are ours; they count like processes.
  */
-int incarnation_read(const char *run_dir, const struct env *env, struct id *ret_id, struct err *ret_err);
+int incarnation_read(const char *run_dir, bool has_domains, const struct env *env, struct id *ret_id, struct err *ret_err);
 
 #endif

@@ -54,7 +54,7 @@ static int tear_down(void **state)
 
 static int read_life(struct fixture *f, struct id *ret)
 {
-	return incarnation_read(f->run_dir, &f->env, ret, &f->err);
+	return incarnation_read(f->run_dir, false, &f->env, ret, &f->err);
 }
 
 /* What the process does before it waits: 0, or -1 when this may not be done here. */

@@ -4,6 +4,8 @@
 #include "cli/cli.h"
 
 #include "hypervisor/by_hand.h"
+#include "hypervisor/xen_names.h"
+#include "xen/xen.h"
 #include "cli/text.h"
 
 #include <stdlib.h>
@@ -64,10 +66,24 @@ static int run_read(struct cli *cli)
 	return 0;
 }
 
+static const char *run_dir(void)
+{
+	return getenv("DOMUS_RUN_DIR") ?: "/run/domus";
+}
+
 static const char *records_dir(struct buf *ret)
 {
-	buf_printf(ret, "%s/guests", getenv("DOMUS_RUN_DIR") ?: "/run/domus");
+	buf_printf(ret, "%s/guests", run_dir());
 	return buf_cstr(ret);
+}
+
+/* Neither driver may have it. A domain of Xen has no pid. */
+static int find_guest(const char *dir, const char *name, struct guest_process *ret,
+		      struct err *ret_err)
+{
+	int rc = by_hand_find(dir, name, ret, ret_err);
+
+	return rc == -ESRCH ? xen_by_hand_find(run_dir(), name, ret, ret_err) : rc;
 }
 
 static int run_probe(struct cli *cli)
@@ -76,7 +92,7 @@ static int run_probe(struct cli *cli)
 	struct guest_process process;
 	struct err err;
 	const char *name = strcmp(cli->args[0], "-") ? cli->args[0] : NULL; /* "-": any guest */
-	int rc = by_hand_find(records_dir(&dir), name, &process, &err);
+	int rc = find_guest(records_dir(&dir), name, &process, &err);
 
 	if (rc == -ESRCH)
 		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
@@ -99,8 +115,11 @@ static int run_end(struct cli *cli)
 
 	if (rc)
 		return rc;
-	rc = by_hand_find(records_dir(&dir), cli->args[0], &process, &err);
-	if (rc == 0)
+	rc = find_guest(records_dir(&dir), cli->args[0], &process, &err);
+	if (rc == 0 && !process.pid)
+		rc = xen_by_hand_end(getenv("DOMUS_XEN") ?: "/usr/sbin/" XEN_PROGRAM, run_dir(),
+				     &process, seconds[0], seconds[1], &err);
+	else if (rc == 0)
 		rc = by_hand_end(buf_cstr(&dir), &process, seconds[0], seconds[1], &err);
 	if (rc < 0 && rc != -ESRCH)
 		return cli_error(cli, 1, "%s", err.text);

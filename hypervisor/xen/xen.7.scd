@@ -1,0 +1,115 @@
+domus-xen(7)
+
+; SPDX-License-Identifier: Apache-2.0
+
+# NAME
+
+domus-xen - run guests as domUs on Xen hosts
+
+# DESCRIPTION
+
+A host that boots Xen and has the package _domus-xen_ is a node like any other. Xen and KVM nodes can be in one cluster and share pools. Each guest runs only on nodes of its own hypervisor; *plan*, *capacity* and recovery know that.
+
+The agent chooses its driver when it starts. It stays with QEMU while guests of QEMU run on the host. It does not start if Xen guests may run and _domus-xen_ is missing.
+
+# SETTING UP A HOST
+
+. Install _domus-xen_. That brings the hypervisor.
+. Give dom0 a fixed size: add *dom0_mem=2G,max:2G* to GRUB_CMDLINE_XEN_DEFAULT in _/etc/default/grub.d/xen.cfg_, and run *update-grub*. Domus never shrinks dom0.
+. Run *systemctl mask xendomains*. That service saves all domains at shutdown and restores them at boot, so it could run a guest a second time.
+. Reboot into Xen, and run *domus setup*.
+
+A node offers the memory that Xen has free when the agent starts, with that of its own guests. Domains that *xl* has started count as used then, and Domus never touches them. A guest does not start on a node where another domain has its uuid or name.
+
+# GUESTS
+
+```
+xl shutdown -w web1
+domus guest define /etc/xen/web1.cfg --adopt --hypervisor xen
+domus guest start web1
+```
+
+Remove the guest's link in _/etc/xen/auto_. The definition keeps the type and the names of the disks. A file of VMware, Proxmox or KVM gives an HVM guest. If all nodes run Xen, new guests get it without *--hypervisor*.
+
+These keys of *domus-guest*(5) are for Xen:
+
+*hypervisor*
+	*xen* or *qemu*. A definition without it keeps the guest's hypervisor.
+
+*type*
+	*pvh*, *pv* or *hvm*. The default is *pvh* with a *kernel*, else *hvm*. Without a *kernel*, a PV or PVH guest boots its own by _grub-xen-host_, and needs _/boot/grub/grub.cfg_. pygrub is not used, since it reads the guest's disk in dom0.
+
+*vdev*, of a disk
+	Its name in the guest, such as xvda1 or hda. The default for disk0 is xvda. The CD drives of an HVM guest count down from xvdd; an empty one is left out.
+
+*tsc_mode*
+	*default*, *native* or *emulated*; see *xen-tscmode*(7).
+
+A reboot creates a new domain, which runs only while its node has quorum.
+
+# WHAT EACH HYPERVISOR CAN DO
+
+[[
+:[ *QEMU*
+:[ *Xen*
+|  Failover by fence device or guard
+:  yes
+:  yes
+|  Live migration, encrypted
+:  yes
+:  PVH and HVM
+|  Migration with disks, in several streams, or of a paused guest
+:  yes
+:  no
+|  Hot changes of memory, vCPUs, disks and NICs
+:  yes
+:  yes; media at the next start
+|  Saved memory
+:  yes
+:  yes; a paused guest runs for a moment
+|  Backups and snapshots
+:  yes
+:  of stopped guests
+|  Raw files, LVM, DRBD
+:  yes
+:  yes
+|  qcow2, NBD, iSCSI
+:  yes
+:  no
+|  Console, *top*
+:  yes
+:  yes
+|  VNC
+:  yes
+:  HVM
+|  Screenshots, *send-key*
+:  yes
+:  no
+|  UEFI, TPM, CPU models, cloud-init, guest agent, watchdog, limits of disks and NICs
+:  yes
+:  no
+
+A definition with a key that Xen lacks is refused, and the message names the key.
+
+# MIGRATION
+
+Xen sends the whole memory, then what has changed in at most five passes, and stops the guest for the rest. So there is no limit on the downtime, and a low *--bandwidth* lengthens it. The target needs the same or a newer Xen, and every CPU feature of the source; *node show* lists them as bits of the *hw_caps* of *xl info*.
+
+Debian's Xen cannot migrate PV guests. *migrate*, *plan* and *drain* say so; *node drain --stop* shuts such a guest down instead. Most Linux guests run unchanged with *type=pvh*.
+
+# SAFETY
+
+Neither a pause nor Xen's destroy ends a guest's writes. So each disk reaches Xen through a device-mapper device, _domus-xen-UUID-SLOT_. Domus suspends it to wait for the last write: before a guest counts as stopped, before a migration ends, and when the guard (watchdog self-fencing) pauses the guests. A file lies on a loop device with direct I/O.
+
+The guard needs the board's watchdog, with its driver in dom0. _xen_wdt_ counts as softdog, since a hung Xen stops it. If a write does not end, the watchdog resets the host.
+
+Xen takes no locks on image files, so nothing protects a guest from a wrong *node confirm-off*. The device model of an HVM guest runs as root in dom0.
+
+# FILES
+
+_/run/domus/guests/UUID.log_
+	libxl's warnings and errors for a running guest.
+
+# SEE ALSO
+
+*domus-guest*(5), *domus-formats*(7), *domus-guard*(7), *domus-hypervisor*(7)
