@@ -43,6 +43,9 @@ An agent that does not respond for half of the TTL is killed, but not before 25 
 *--watchdog* _DEVICE_
 	Default: /dev/watchdog0. *systemctl edit domus-guardd* changes it from the next boot on.
 
+*--xen* _PROGRAM_
+	As for *domus-agentd*(8).
+
 # THE WATCHDOG
 
 The device has to appear in /sys/class/watchdog, support the profile's timeout of 10 s or 4 s, and accept _nowayout_. The driver ipmi_watchdog does not appear there: use the chipset's.

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The order of a freeze: end the tools, stop each QEMU, freeze the slice, and look again.
+ * The order of a freeze: end the tools, stop each QEMU or hold Xen's domains, freeze the slice, and look again.
  *
  * Each QEMU and swtpm begins as a tool, so none can appear once the tools are frozen and gone. Block jobs,
  * NBD exports and swtpm go on after `stop`. They write to files and devices by plain system calls, which
@@ -110,6 +110,7 @@ bool freeze_end_tools(const struct freeze *f)
 bool freeze_step(struct freeze *f, bool impatient)
 {
 	bool no_tools = freeze_end_tools(f), stopped = stop_guests(f, impatient);
+	bool xen_still = xen_hold_step(&f->xen, no_tools);
 
 	if (!cgroup_set_frozen(f->slice, stopped))
 		return WAIT_FOR(f, "the freezer of %s", f->slice);
@@ -117,6 +118,9 @@ bool freeze_step(struct freeze *f, bool impatient)
 		return false;
 	if (!no_tools)
 		return WAIT_FOR(f, "the end of the processes in %s", TOOLS(f));
+	if (!xen_still)
+		return WAIT_FOR(f, "Xen's domains: %s",
+				f->xen.said[0] ? f->xen.said : "no answer yet");
 	for (struct freeze_guest *g = f->guests; g < f->guests + f->n; g++)
 		if (!cgroup_settle(CGROUP(f, g)))
 			return WAIT_FOR(f, "a system call in %s", CGROUP(f, g));
@@ -130,6 +134,7 @@ bool freeze_step(struct freeze *f, bool impatient)
 
 void freeze_thaw(struct freeze *f)
 {
+	xen_hold_thaw(&f->xen);
 	forget_guests(f);
 	if (*READ(FMT("%s/cgroup.freeze", TOOLS(f))) == '1')
 		cgroup_kill(TOOLS(f));

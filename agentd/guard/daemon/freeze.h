@@ -6,6 +6,7 @@
 #include "base/id.h"
 #include "file.h"
 #include "monitor.h"
+#include "xen_hold.h"
 
 #define FREEZE_GUESTS_MAX 2048 /* a host with more is reset */
 
@@ -14,10 +15,11 @@ struct freeze_guest {
 	struct monitor monitor;
 };
 
-/* The caller sets the two folders, and zeroes the rest. */
+/* The caller sets the two folders and what xen_hold.h asks for, and zeroes the rest. */
 struct freeze {
 	const char *run_dir, *slice;
 	struct file_text waits_for; /* after a step that was not the last */
+	struct xen_hold xen;
 	size_t n;
 	struct freeze_guest guests[FREEZE_GUESTS_MAX];
 };

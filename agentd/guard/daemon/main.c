@@ -3,6 +3,7 @@
 #include "guard/link.h"
 #include "guardd/file.h"
 #include "guardd/serve.h"
+#include "hypervisor/xen_names.h"
 
 #include <err.h>
 #include <fcntl.h>
@@ -28,7 +29,8 @@ static const char usage[] =
 	"Freezes this node's guests when the majority no longer answers it.\n"
 	"  --run-dir DIR      as for domus-agentd; default: /run/domus\n"
 	"  --cgroup DIR       as for domus-agentd; default: /sys/fs/cgroup/domus-guests\n"
-	"  --watchdog DEVICE  default: /dev/watchdog0\n";
+	"  --watchdog DEVICE  default: /dev/watchdog0\n"
+	"  --xen PROGRAM      as for domus-agentd\n";
 
 static void read_options(int argc, char **argv, struct serve_conf *c)
 {
@@ -36,10 +38,11 @@ static void read_options(int argc, char **argv, struct serve_conf *c)
 		{ "run-dir", required_argument, NULL, 0 },
 		{ "cgroup", required_argument, NULL, 0 },
 		{ "watchdog", required_argument, NULL, 0 },
+		{ "xen", required_argument, NULL, 0 },
 		{ "help", no_argument, NULL, 'h' },
 		{ 0 },
 	};
-	const char **values[] = { &c->run_dir, &c->cgroup, &c->watchdog };
+	const char **values[] = { &c->run_dir, &c->cgroup, &c->watchdog, &c->xen };
 	int letter, at;
 
 	while ((letter = getopt_long(argc, argv, "h", options, &at)) == 0) {
@@ -113,6 +116,7 @@ __attribute__((noinline)) static void take_resources(void)
 int main(int argc, char **argv)
 {
 	char program[PATH_MAX];
+	struct file_text xen;
 	struct serve_conf conf = {
 		.run_dir = "/run/domus",
 		.cgroup = "/sys/fs/cgroup/domus-guests",
@@ -123,6 +127,10 @@ int main(int argc, char **argv)
 	};
 
 	read_options(argc, argv, &conf);
+	xen = file_format("%.*s" XEN_PROGRAM, (int)(basename(conf.program) - conf.program),
+			  conf.program);
+	conf.xen_anywhere = conf.xen;
+	conf.xen = conf.xen ?: xen.text;
 	take_resources();
 	open_run_dir(&conf);
 	serve(&conf);

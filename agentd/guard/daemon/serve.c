@@ -179,6 +179,9 @@ static const char *why_no_freeze(struct guardd *g)
 {
 	const char *why_not = freeze_prepare(&g->freeze);
 
+	/* A guardd before this one has judged the host, and a freeze without an answer feeds nothing. */
+	why_not = why_not ?: xen_hold_prepare(&g->freeze.xen, g->watchdog.holder);
+	g->watchdog.under_xen = g->freeze.xen.wanted && !why_not;
 	if (!why_not && !g->rehearsed)
 		why_not = rehearse_freeze(g->conf->cgroup);
 	g->rehearsed = !why_not;
@@ -245,6 +248,7 @@ static void reload(struct guardd *g)
 	g->planned.reloads = false;
 	if (!g->state.lease.length_us)
 		watchdog_set_longest(&g->watchdog);
+	xen_hold_stop(&g->freeze.xen);
 	execv(g->conf->program, g->conf->argv);
 	file_log(FMT("cannot run %s (%m): the old program goes on", g->conf->program));
 }
@@ -286,6 +290,7 @@ static void do_round(struct guardd *g)
 	accept_agent(&g->agent, g->conf->listener);
 	hear_agent(g);
 	end_silent_agent(&g->agent);
+	xen_hold_keep(&g->freeze.xen);
 	if (g->state.phase == GUARD_STOPS)
 		stop_writers(g);
 	else if (g->state.phase == GUARD_STILL)
@@ -304,7 +309,11 @@ void serve(const struct serve_conf *conf)
 		.agent = { .fd = -1, .pidfd = -1 },
 		.watchdog = { .path = conf->watchdog, .fd = -1 },
 		.planned = { .run_dir = conf->run_dir },
-		.freeze = { .run_dir = conf->run_dir, .slice = conf->cgroup },
+		.freeze = { .run_dir = conf->run_dir,
+			    .slice = conf->cgroup,
+			    .xen = { .run_dir = conf->run_dir,
+				     .program = conf->xen,
+				     .anywhere = conf->xen_anywhere } },
 	};
 
 	recall(&g);

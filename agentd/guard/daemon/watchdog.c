@@ -79,9 +79,11 @@ static bool is_of_hardware(void *ctx, const char *flag)
 	return strcmp(flag, "hypervisor") != 0;
 }
 
-static bool check_before_opening(struct attempt *a, bool softdog, int timeout_s)
+static bool check_before_opening(const struct watchdog *w, struct attempt *a, bool softdog)
 {
-	if (!file_each_word("/proc/cpuinfo", is_of_hardware, NULL))
+	const int timeout_s = w->wanted_s;
+
+	if (!w->under_xen && !file_each_word("/proc/cpuinfo", is_of_hardware, NULL))
 		return REFUSE(a, "this host is a virtual machine, whose watchdog stops when it is "
 				 "paused: give the node a fence device");
 	if (access(a->device, F_OK) < 0)
@@ -94,6 +96,11 @@ static bool check_before_opening(struct attempt *a, bool softdog, int timeout_s)
 	if (!softdog && !strcmp(READ(ATTRIBUTE(a, "identity")), "Software Watchdog"))
 		return REFUSE(a,
 			      "%s is softdog, which a hung kernel can stop: load the board's "
+			      "driver instead, or run `domus guard on --softdog`",
+			      a->device);
+	if (!softdog && !strcmp(READ(ATTRIBUTE(a, "identity")), "xen_wdt"))
+		return REFUSE(a,
+			      "%s is xen_wdt, which a hung Xen can stop: load the board's "
 			      "driver instead, or run `domus guard on --softdog`",
 			      a->device);
 	if (atoi(READ(ATTRIBUTE(a, "min_timeout"))) > timeout_s)
@@ -200,7 +207,7 @@ void watchdog_take(struct watchdog *w, bool softdog, struct guard_state *s)
 
 	if (!realpath(strcmp(w->path, OLD_NAME) ? w->path : OLD_NAME "0", a.device))
 		snprintf(a.device, sizeof(a.device), "%s", w->path);
-	good = check_before_opening(&a, softdog, w->wanted_s);
+	good = check_before_opening(w, &a, softdog);
 	w->longest_s = w->longest_s ?: atoi(READ(ATTRIBUTE(&a, "max_timeout")));
 	if (w->fd < 0 && w->holder)
 		ask_holder(w, &a);

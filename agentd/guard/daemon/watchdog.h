@@ -15,6 +15,7 @@ struct watchdog {
 	int timeout_s; /* as read back; 0: not known */
 	int wanted_s;  /* the caller's: the timeout to feed with */
 	int kept_s;    /* the last @wanted_s that the device has kept; 0: none */
+	bool under_xen; /* the caller's: Xen has said that it runs on hardware, which dom0 cannot see */
 	int longest_s; /* that the device can keep, as far as is known; 0: any */
 };
 
