@@ -284,7 +284,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	or *held* (failed too often; the reason gives the cause, and *guest start* retries).
 	A guest that reports readiness also shows whether it is *ready*; see *READINESS* in *domus-guest*(5).
 
-*guest define* _FILE_ [*--force*] [*--dry-run*] [*--origin* _TEMPLATE_@_VERSION_] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--verbose*]
+*guest define* _FILE_ [*--force*] [*--dry-run*] [*--origin* _TEMPLATE_@_VERSION_] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--hypervisor* _NAME_] [*--verbose*]
 	Create a guest from a definition (*domus-guest*(5)), or change a stopped one, without starting it.
 	_FILE_ may also be "-" for standard input, an xl.cfg or xm file, libvirt domain XML, a Proxmox .conf, a .vmx, an .ovf or an .ova; see *domus-formats*(7) for these and their options.
 	*--dry-run* only prints the definition, and needs no agent. With *--origin*, a new guest counts as an instance of that template.
@@ -324,7 +324,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	Clear the guest's failure history. A *held* guest is started again, and other guests may return to nodes where they failed.
 	A guest that waits for disks on a lost node is tried on the other nodes; run this after you have restored the disks there.
 
-*guest create* _FILE_ [*--on* _NODE_] [*--force*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--verbose*], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
+*guest create* _FILE_ [*--on* _NODE_] [*--force*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--hypervisor* _NAME_] [*--verbose*], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
 	*create* is *define* followed by *start*. *shutdown* is the same as *stop*, and *destroy* is the same as *stop --now*.
 
 # CHANGING A GUEST

@@ -91,6 +91,7 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_CONFIGURATION] = { "--configuration", "FILE", "use this stored configuration instead of the newest" },
 	[OPT_FILESYSTEM] = { "--filesystem", "DEVICE", "read only this file system of the guest, such as /dev/sdb1" },
 	[OPT_MACHINE] = { "--machine", "NAME", "choose one of several machines in an OVF" },
+	[OPT_HYPERVISOR] = { "--hypervisor", "NAME", "qemu or xen; default: xen if all nodes run it" },
 	[OPT_VERBOSE] = { "--verbose", NULL, "also list the minor settings that are left out" },
 	[OPT_POWER_ON] = { "--power-on", NULL, "power the node on again after fencing" },
 	[OPT_DRY_RUN] = { "--dry-run", NULL, "only show what would be done" },

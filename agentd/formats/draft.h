@@ -135,6 +135,10 @@ void write_boot(const json_t *guest, const char *const words[DEVICE_KIND_MAX], c
 void xl_disk_split(struct item *disk);
 /* Gives a disk of Xen its place and bus by its address. @ide: the emulated bus, or NULL without HVM. */
 void xl_disk_attach(struct draft *d, struct device *disk, const char *ide);
+/* settle_xen.c, if the guest is to run on Xen: leaves out what Xen lacks, and says so. */
+void draft_settle_xen(struct draft *d);
+/* For a file of Xen: keeps its @type, or notes that the guest leaves Xen. True: it stays on Xen. */
+bool draft_keep_xen(struct draft *d, struct item *at, const char *type);
 #define XL_NEEDS_LOADER \
 	"the guest boots by its firmware now: its disk needs a boot loader such as GRUB"
 

@@ -32,6 +32,7 @@ struct foreign_wishes {
 	const char *pool;
 	const char *bridge;  /* "NEW" for all cards, or "OLD=NEW,OLD=NEW" */
 	const char *machine; /* which of several in an OVF */
+	bool xen;            /* the guest is to run on Xen, not on QEMU */
 	bool has_options;    /* notes may advise --name and --bridge */
 };
 

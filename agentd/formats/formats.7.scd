@@ -56,6 +56,9 @@ A file can name any file on the node as a disk or a kernel, so inspect an untrus
 *--machine* _NAME_
 	Choose one of several machines in an OVF, by id or name.
 
+*--hypervisor* qemu|xen
+	Without it, an existing guest keeps its hypervisor, and a new one gets Xen if all nodes run Xen. See *domus-xen*(7).
+
 *--verbose*
 	Also list the minor settings that are dropped.
 
@@ -68,7 +71,7 @@ Snapshots, UEFI variables and TPM keys are not imported.
 *xl*
 	*xl.cfg*(5) and xm files, with both disk syntaxes. Python beyond plain values is refused with its line, and so are xend's S-expressions. Disks are sorted by
 	drive letter: a comes first, whether the prefix is hd, sd or xvd. The first four disks of an HVM guest are attached to IDE (six to SATA with hdtype="ahci"), sd disks to SCSI, and all others
-	to virtio. A paravirtual guest needs a kernel that runs without Xen, or a boot loader on its disk.
+	to virtio. Under QEMU a paravirtual guest needs a kernel that runs without Xen, or a boot loader on its disk.
 
 *libvirt*
 	The network "default" becomes the bridge virbr0. The host CPU (host-passthrough, host-model) is replaced by the cluster's model, and a machine version by the

@@ -126,7 +126,8 @@ static void read_boot_loader(struct draft *d, struct item *loader)
 	item_take(loader, "");
 	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
 		json_object_del(d->keys, keys[i]);
-	draft_warn(d, loader, XL_NEEDS_LOADER);
+	if (!d->wishes->xen)
+		draft_warn(d, loader, XL_NEEDS_LOADER);
 }
 
 static void read_os(struct draft *d, struct item *os)
@@ -139,7 +140,13 @@ static void read_os(struct draft *d, struct item *os)
 			   item_peek(type, "@arch"));
 	if (item_is(type, "", "exe"))
 		draft_fail(d, type, "the file describes a container, not a virtual machine");
-	if (!item_is(type, "", "|hvm"))
+	if (item_fits(item_peek(os ? os->parent : NULL, "@type"), "xen") &&
+	    draft_keep_xen(d, type,
+			   item_is(type, "", "hvm")                   ? "hvm"
+			   : item_fits(item_peek(type, ""), "xenpvh") ? "pvh"
+								      : "pv"))
+		item_take(type, "");
+	else if (!item_is(type, "", "|hvm"))
 		draft_warn(d, type,
 			   "the guest of type %s must boot without Xen now, and know virtio",
 			   item_take(type, ""));
@@ -309,7 +316,8 @@ static void read_libvirt(struct draft *d, struct item *root)
 		draft_fail(d, root->first,
 			   "<%s> is neither libvirt's <domain> nor OVF's <Envelope>",
 			   root->first->name);
-	draft_set(d, NULL, d->keys, "machine", "pc");
+	if (!d->wishes->xen)
+		draft_set(d, NULL, d->keys, "machine", "pc");
 	pairs_read(d, libvirt_guest_pairs, domain, d->keys);
 	pairs_read(d, other_spellings, domain, d->keys);
 	read_os(d, item_find(domain, "os"));

@@ -279,6 +279,8 @@ json_t *draft_settle(struct draft *d)
 	struct device **p;
 
 	settle_name(d);
+	if (d->wishes->xen)
+		draft_settle_xen(d);
 	settle_keys(d);
 	sort_devices(d);
 	settle_buses(d);

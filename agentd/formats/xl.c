@@ -22,6 +22,11 @@ static const struct pair guest_pairs[] = {
 	{ 0 },
 };
 
+static const struct pair xen_pairs[] = {
+	WORDS("tsc_mode", "tsc_mode", "default=default native=native always_emulate=emulated"),
+	{ 0 },
+};
+
 static const struct pair other_spellings[] = {
 	WORDS("firmware", "firmware", "bios|seabios|rombios=bios uefi|ovmf=uefi"),
 	SAME("description", "description"),
@@ -141,7 +146,15 @@ static void read_kernel(struct draft *d, struct item *root, bool hvm)
 		return;
 	/* With a boot loader the kernel's path is one inside the guest. */
 	if (*item_peek(loader, "") || item_fits(item_peek(kernel, ""), "|*grub*")) {
-		if (!hvm)
+		if (d->wishes->xen) {
+			item_is(loader, "", "*pygrub");
+			item_is(kernel, "", "*grub*");
+		}
+		if (d->wishes->xen && *item_peek(loader, ""))
+			draft_warn(d, loader,
+				   "GRUB 2 inside the guest loads its kernel now: it needs "
+				   "/boot/grub/grub.cfg");
+		else if (!hvm && !d->wishes->xen)
 			draft_warn(d, loader ?: kernel, XL_NEEDS_LOADER);
 		return;
 	}
@@ -153,7 +166,7 @@ static void read_kernel(struct draft *d, struct item *root, bool hvm)
 			draft_set(d, kernel, d->keys, "cmdline", item_trim(line.data));
 	}
 	pairs_read(d, kernel_pairs, root, d->keys);
-	if (!hvm)
+	if (!hvm && !d->wishes->xen)
 		draft_warn(d, kernel,
 			   "the kernel must run without Xen and know virtio; its console is ttyS0, "
 			   "not hvc0");
@@ -197,6 +210,11 @@ static void read_xl(struct draft *d, struct item *root)
 	if (!item_is(root, "type", "|hvm|pv|pvh"))
 		draft_fail(d, item_find(root, "type"), "type must be \"hvm\", \"pv\" or \"pvh\"");
 	item_is(root, "builder", "generic|linux");
+	if (draft_keep_xen(d, item_find(root, "type"),
+			   hvm                            ? "hvm"
+			   : item_is(root, "type", "pvh") ? "pvh"
+							  : "pv"))
+		pairs_read(d, xen_pairs, root, d->keys);
 	for (ITEM_EACH(it, root, "memory|maxmem|vcpus|maxvcpus"))
 		if (item_fits(item_peek(it, ""), "0+([0-7])"))
 			item_put(it, "", "%llu", strtoull(item_peek(it, ""), NULL, 8));
@@ -224,7 +242,10 @@ static void write_drive(const json_t *drive, const char *flag, const char *prefi
 {
 	struct item *it = add_element(root, "disk", flag);
 
-	item_put(it, "vdev", "%s%c", prefix, 'a' + place);
+	if (*keys_text(drive, "vdev"))
+		item_put(it, "vdev", "%s", keys_text(drive, "vdev"));
+	else
+		item_put(it, "vdev", "%s%c", prefix, 'a' + place);
 	pairs_write(disk_pairs, drive, it);
 	if (*keys_text(drive, "path")) {
 		item_put(it, "format", "%s", keys_text(drive, "format"));
@@ -263,11 +284,19 @@ static void write_nic(const json_t *nic, struct item *it)
 		item_put(it, "rate", "%lldMb/s", keys_number(nic, "mbit_per_s"));
 }
 
+static const char *xen_type_of(const json_t *guest)
+{
+	return *keys_text(guest, "type")     ? keys_text(guest, "type")
+	       : *keys_text(guest, "kernel") ? "pvh"
+					     : "hvm";
+}
+
 static void write_xl(const json_t *guest, struct item *root)
 {
 	const json_t *nic;
 
-	item_put(root, "type", "hvm");
+	item_put(root, "type", "%s",
+		 keys_are(guest, "hypervisor", "xen") ? xen_type_of(guest) : "hvm");
 	pairs_write(guest_pairs, guest, root);
 	pairs_write(kernel_pairs, guest, root);
 	write_boot(guest, (const char *[]){ "c", "d", "n" }, "", root, "boot");

@@ -108,6 +108,10 @@ void xl_disk_attach(struct draft *d, struct device *disk, const char *ide)
 	int emulated = !ide ? 0 : strcmp(ide, "ide") ? EMULATED_SATA : EMULATED_IDE;
 
 	disk->place = place_of(vdev);
+	if (d->wishes->xen) {
+		draft_set(d, disk->item, disk->keys, "vdev", vdev);
+		return;
+	}
 	if (item_fits(vdev, "sd*")) {
 		keys_put(disk->keys, "bus", "scsi");
 		draft_warn_scsi(d, disk->item);

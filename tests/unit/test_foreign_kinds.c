@@ -199,6 +199,45 @@ static void test_options_that_do_not_fit(void **state)
 			       "no NIC is on lna"));
 }
 
+/* A guest that stays on Xen keeps its type and the names of its disks. */
+static void test_for_xen(void **state)
+{
+	static const struct {
+		const char *file, *has, *lacks;
+	} rows[] = {
+		{ "name='a';memory=64;bootloader='pygrub';disk=['/a,,xvda2','/"
+		  "b,,xvda1'];vif=['bridge=br0']",
+		  "\"type\":\"pv\",\"", "virtio" },
+		{ "name='a';memory=64;disk=['/a,,xvda2']", "\"vdev\":\"xvda2\"", "warning" },
+		{ "name='a';memory=64;type='pvh';kernel='/k';tsc_mode='native'",
+		  "\"tsc_mode\":\"native\"", "warning" },
+		{ HVM("'/a,,hda'") ";name='a';vif=['bridge=br0'];serial='pty'",
+		  "\"model\":\"rtl8139\"", "left out" },
+		{ "name='a';memory=64;vif=['bridge=br0,rate=1Mb/s']", "mbit_per_s\\\" is left out",
+		  NULL },
+		{ XEN("<disk><source file='/a'/><target dev='xvda' bus='xen'/></disk>"),
+		  "\"vdev\":\"xvda\"", "machine" },
+		{ "memsize=64\n" VMX("scsi0:0"), "IDE", "\"bus\"" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		const struct foreign_wishes wishes = { .file = "a", .xen = true };
+		_cleanup_(buf_free) struct buf text = { 0 };
+		_cleanup_(mem_freep) char *all = NULL;
+		json_auto_t *read = NULL;
+		struct err err;
+
+		buf_str(&text, rows[i].file);
+		if (foreign_read(foreign_recognise(text.data, NULL), &text, &wishes, &read, &err) <
+		    0)
+			fail_msg("%s: %s", rows[i].file, err.text);
+		all = json_dumps(read, JSON_COMPACT);
+		if (!strstr(all, rows[i].has) || (rows[i].lacks && strstr(all, rows[i].lacks)))
+			fail_msg("%s: %s", rows[i].file, all);
+	}
+}
+
 static void test_writers_name_the_boot_disk(void **state)
 {
 	json_auto_t *guest =
@@ -221,6 +260,7 @@ int main(void)
 		cmocka_unit_test(test_refusals_name_the_way),
 		cmocka_unit_test(test_one_of_several_machines),
 		cmocka_unit_test(test_options_that_do_not_fit),
+		cmocka_unit_test(test_for_xen),
 		cmocka_unit_test(test_writers_name_the_boot_disk),
 	};
 

@@ -101,23 +101,73 @@ static int carry_out(struct bring *b, struct reply *ret)
 	return bring_end(b, code);
 }
 
+static bool only_xen(struct cli *cli)
+{
+	_cleanup_(reply_clear) struct reply nodes = { 0 };
+	size_t i, xen = 0, others = 0;
+	const json_t *node;
+
+	cli_try(cli, METHOD_NODE_LIST, NULL, &nodes);
+	json_array_foreach(nodes.result, i, node) {
+		xen += !strcmp(cli_str(node, "hypervisor"), "xen");
+		others += !*cli_str(node, "hypervisor") && !cli_bool(node, "arbiter");
+	}
+	return xen && !others;
+}
+
+static bool is_for_xen(struct cli *cli, const json_t *definition)
+{
+	_cleanup_(reply_clear) struct reply old = { 0 };
+
+	if (!cli->connected)
+		return false;
+	if (!cli_try(cli, METHOD_GUEST_SHOW,
+		     json_pack("{s:s}", "name", cli_str(definition, "name")), &old))
+		return only_xen(cli);
+	return !strcmp(cli_str(definition_next(old.result), "hypervisor"), "xen");
+}
+
+/* Only a first reading tells which guest the file is about. */
+static int settle_hypervisor(struct bring *b, const struct format *format, const struct buf *text,
+			     struct foreign_wishes *wishes)
+{
+	const char *given = b->cli->options[OPT_HYPERVISOR];
+	json_t *definition = json_object_get(b->read, "definition");
+	struct err err;
+
+	if (given)
+		return json_object_set_new(definition, "hypervisor", json_string(given));
+	wishes->xen = is_for_xen(b->cli, definition);
+	if (!wishes->xen)
+		return 0;
+	json_decref(TAKE_PTR(b->read));
+	return foreign_read(format, text, wishes, &b->read, &err) < 0
+		       ? foreign_file_refuse(b->cli, err.text)
+		       : 0;
+}
+
 static int define_foreign(struct cli *cli, const struct format *format, const struct buf *text,
 			  struct reply *ret)
 {
-	const struct foreign_wishes wishes = { .name = cli->options[OPT_NAME],
-					       .file = cli->args[0],
-					       .pool = cli->options[OPT_POOL],
-					       .bridge = cli->options[OPT_BRIDGE],
-					       .machine = cli->options[OPT_MACHINE],
-					       .has_options = true };
+	const char *hypervisor = cli->options[OPT_HYPERVISOR] ?: "qemu";
+	struct foreign_wishes wishes = { .name = cli->options[OPT_NAME],
+					 .file = cli->args[0],
+					 .pool = cli->options[OPT_POOL],
+					 .bridge = cli->options[OPT_BRIDGE],
+					 .machine = cli->options[OPT_MACHINE],
+					 .xen = !strcmp(hypervisor, "xen"),
+					 .has_options = true };
 	_cleanup_(reply_clear) struct reply pools = { 0 };
 	struct bring b = { .cli = cli };
 	struct err err;
 	int code;
 
+	if (!wishes.xen && strcmp(hypervisor, "qemu") != 0)
+		return cli_error(cli, EXIT_USAGE, "guest %s: --hypervisor is qemu or xen",
+				 cli->verb->name);
 	if (foreign_read(format, text, &wishes, &b.read, &err) < 0)
 		return foreign_file_refuse(cli, err.text);
-	code = ask_pools(cli, &pools);
+	code = ask_pools(cli, &pools) ?: settle_hypervisor(&b, format, text, &wishes);
 	b.pools = pools.result;
 	if (code == 0)
 		code = bring_plan(&b) ?: check_replaced(&b) ?: carry_out(&b, ret);
