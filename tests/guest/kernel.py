@@ -5,6 +5,7 @@
     kernel.py fetch DIR              downloads and unpacks the kernel package into DIR
     kernel.py vmlinux DIR OUT        the uncompressed kernel, which boots faster than a compressed one
     kernel.py initrd DIR INIT OUT    an initramfs with INIT, and with the drivers that it loads
+    kernel.py xen-initrd DIR INIT OUT    the same with the drivers of a guest of Xen
 """
 
 from __future__ import annotations
@@ -215,9 +216,14 @@ def initrd(directory: Path, init: Path, out: Path, wanted: tuple[str, ...] = MOD
     replace(out, archive + b"\0" * (-len(archive) % 512))
 
 
+def xen_initrd(directory: Path, init: Path, out: Path) -> None:
+    """The same with Xen's drivers."""
+    initrd(directory, init, out, ("xen_blkfront", "xen_netfront"))
+
+
 def main(arguments: list[str]) -> None:
-    """The three steps, each with its number of arguments."""
-    steps = {"fetch": (fetch, 1), "vmlinux": (vmlinux, 2), "initrd": (initrd, 3)}
+    """The steps, each with its number of arguments."""
+    steps = {"fetch": (fetch, 1), "vmlinux": (vmlinux, 2), "initrd": (initrd, 3), "xen-initrd": (xen_initrd, 3)}
     step, count = steps.get(arguments[0] if arguments else "", (None, 0))
     if step is None or len(arguments) != count + 1:
         sys.exit(__doc__)

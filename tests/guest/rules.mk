@@ -39,3 +39,8 @@ LAB_NEEDS += $(GUEST)/stamp
 $(GUEST)/tally $(GUEST)/beacon $(GUEST)/stamp: $(GUEST)/%: tests/guest/%.s
 	@mkdir -p $(@D)
 	$(Q)$(AS) --32 -o $@.o $< && $(LD) -m elf_i386 -Ttext 0x7c00 -e 0x7c00 --oformat binary -o $@ $@.o
+
+$(GUEST)/domu.img: tests/guest/domu.c $(GUEST_CACHE)/package tests/guest/kernel.py
+	@mkdir -p $(@D)
+	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -O2 -static -s -o $(GUEST)/domu $<
+	$(Q)$(PYTHON) tests/guest/kernel.py xen-initrd $(GUEST_CACHE) $(GUEST)/domu $@

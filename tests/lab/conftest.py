@@ -229,4 +229,4 @@ def machine_logs(request: pytest.FixtureRequest) -> Iterator[None]:
         return
     for machine in request.getfixturevalue("machines"):
         if machine.is_on():
-            print(f"==> {machine.name}\n{machine.run(f'tail -n {LOG_LINES} /run/agent.log; dmsetup table; dmesg | tail -n 5', 30).out}")
+            print(f"==> {machine.name}\n{machine.run(f'tail -n {LOG_LINES} /run/agent.log /run/domus/guests/*.log /var/log/xen/console/* /var/log/xen/qemu*; dmsetup table; dmesg | tail -n 5', 30).out}")

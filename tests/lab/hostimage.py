@@ -48,7 +48,7 @@ def add_kernel(root: Path, fetched: Path, out: Path) -> None:
 def get(build: Path, suite: str, repositories: list[Path]) -> Path:
     """The image's folder, as VmLab wants it. The packages of these repositories can be installed there without a mirror."""
     stanzas = [stanza for place in repositories for stanza in (place / "Packages").read_text().split("\n\n")]
-    needed = debroot.named("Depends", "\n".join(stanza for stanza in stanzas if "Package: domus-resource-agents" not in stanza))
+    needed = debroot.named("Depends", "\n".join(stanza for stanza in stanzas if stanza.startswith(("Package: domus\n", "Package: domus-agent\n"))))
     packages = sorted({*PACKAGES, DHCP_CLIENTS[suite], *needed})
 
     def make(out: Path) -> None:

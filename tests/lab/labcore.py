@@ -200,10 +200,11 @@ class Node(Place):
         """How a daemon of the node is started."""
         if daemon == "corosync":
             return ["corosync", "-f"]
+        xen = ["--xen", str(self.lab.program("domus-xen-fake"))] if self.name in self.lab.config.get("xen", ()) else []
         if daemon == "guardd":
-            return labboard.guardd_command(self.lab.build, self.board, Path("/run/domus"), self.slice)
+            return labboard.guardd_command(self.lab.build, self.board, Path("/run/domus"), self.slice) + xen
         cgroup = ["--cgroup", str(self.slice)] if self.lab.config.get("guard") else []
-        return [str(self.agent_program()), *cgroup, "--run-dir", "/run/domus", "--state-dir", "/var/lib/domus",
+        return [str(self.agent_program()), *cgroup, *xen, "--run-dir", "/run/domus", "--state-dir", "/var/lib/domus",
                 "--fence-dir", str(self.lab.build / "bin"), "--secrets-dir", str(self.folder / "secrets"), *self.lab.config["agent_args"]]
 
     def agent_program(self) -> Path:
@@ -359,7 +360,8 @@ class Lab:
 
         Wishes are those of DEFAULTS. "links" 2 gives the ring a second network; "conf_edits" are pairs of a text in
         corosync.conf and what stands there instead; with "quorate" False no ring is waited for; "guard" gives each node
-        domus-guardd and a watchdog (see guardkit.py); "empty" hosts wait for `domus setup` (see labempty.py)."""
+        domus-guardd and a watchdog (see guardkit.py); "empty" hosts wait for `domus setup` (see labempty.py);
+        "xen" names the nodes that run a fake Xen (tests/xen/fake.h)."""
         require_root()
         if not 1 <= nodes <= 16:
             raise LabError(f"{nodes} nodes: a lab has 1 to 16")

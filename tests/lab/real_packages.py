@@ -37,7 +37,7 @@ domus guest stop tally --now
 def _place(tmp_path_factory):
     """Holds deb, the repository, and root. The two are made side by side."""
     place = tmp_path_factory.mktemp("packages")
-    needed = debroot.named("Depends", debroot.control().partition("Package: domus-resource-agents")[0])
+    needed = debroot.named("Depends", debroot.control().partition("Package: domus-xen")[0])
     try:
         with ThreadPoolExecutor() as pool:
             root = pool.submit(debroot.bootstrap, place / "root", platform.freedesktop_os_release()["VERSION_CODENAME"], needed)

@@ -84,3 +84,13 @@ torture-data:
 torture:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture.py $(or $(ROUNDS),200) $(or $(SEED),1)
+
+#	make check-xen [K=word]		real Xen on emulated hosts; it needs an otherwise idle machine
+XEN_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-dm domus-keep domus-guardd domus-xen domus-xen-hotplug) \
+	$(B)/guest/vmlinux $(B)/guest/domu.img
+.PHONY: check-xen
+check-xen:
+	@packaging/deps.sh install vm
+	+@$(MAKE) -s --no-print-directory $(XEN_PROGRAMS)
+	@BUILD=$(abspath $(B)) VM_PROGRAMS='$(XEN_PROGRAMS)' $(PYTHON) -m pytest -q -p no:cacheprovider \
+		--basetemp=$(abspath $(B))/pytest-xen $(if $K,-k "$K") tests/lab/xenlab_host.py tests/lab/xenlab_pair.py

@@ -20,6 +20,7 @@ import sys
 import tempfile
 import time
 from pathlib import Path
+from typing import Callable
 
 HERE = Path(__file__).resolve().parent
 sys.path.insert(0, str(HERE.parent / "guest"))
@@ -50,10 +51,10 @@ def say(text: str) -> None:
     print(f"  VMLAB {text}", file=sys.stderr, flush=True)
 
 
-def recipe_sum() -> str:
+def recipe_sum(recipe: tuple[Path, ...]) -> str:
     """What names an image: the content of all files that it is made by."""
     digest = hashlib.sha256()
-    for path in RECIPE:
+    for path in recipe:
         digest.update(path.read_bytes() + b"\0")
     return digest.hexdigest()[:16]
 
@@ -65,19 +66,19 @@ def run(*command: object) -> None:
         sys.exit(f"{done.stdout[-4000:]}\nvmlab_image: {command[0]} failed with status {done.returncode}")
 
 
-def make_debian(root: Path) -> None:
+def make_debian(root: Path, packages: tuple[str, ...]) -> None:
     """The packages, unpacked and configured; no daemon may start meanwhile."""
     policy = 'printf "#!/bin/sh\\nexit 101\\n" >"$1/usr/sbin/policy-rc.d" && chmod 755 "$1/usr/sbin/policy-rc.d"'
-    run("mmdebstrap", "--quiet", "--mode=root", "--variant=minbase", f"--include={','.join(PACKAGES)}", '--aptopt=APT::Install-Recommends "false"',
+    run("mmdebstrap", "--quiet", "--mode=root", "--variant=minbase", f"--include={','.join(packages)}", '--aptopt=APT::Install-Recommends "false"',
         *(f"--dpkgopt={option}" for option in DPKG_OPTIONS), f'--setup-hook=mkdir -p "$1/usr/sbin" && {policy}', SUITE, root)
 
 
-def add_modules(fetched: Path, root: Path) -> None:
+def add_modules(fetched: Path, root: Path, modules: tuple[str, ...]) -> None:
     """The modules that are wanted, and what they need, without signatures: checking those costs an emulated processor time."""
     (version,) = (path.name for path in (fetched / "root/lib/modules").iterdir())
     target = root / "lib/modules" / version
     target.mkdir(parents=True)
-    for name, data in kernel.find_modules(fetched, MODULES).items():
+    for name, data in kernel.find_modules(fetched, modules).items():
         (target / name).write_bytes(data)
     for name in ("modules.builtin", "modules.order"):
         shutil.copy(fetched / "root/lib/modules" / version / name, target)
@@ -93,15 +94,15 @@ def add_own(root: Path) -> None:
     shutil.rmtree(root / "var/lib/apt/lists", ignore_errors=True)
 
 
-def make(work: Path, out: Path) -> None:
+def make(work: Path, out: Path, packages: tuple[str, ...] = PACKAGES, modules: tuple[str, ...] = MODULES) -> None:
     """Makes the kernel, the initramfs and the root disk in @out."""
     root, fetched = work / "debian", work / "kernel"
     say("Debian: packages")
-    make_debian(root)
+    make_debian(root, packages)
     say("its kernel")
     kernel.fetch(fetched, KERNEL)
     kernel.vmlinux(fetched, out / "vmlinux")
-    add_modules(fetched, root)
+    add_modules(fetched, root, modules)
     run("cc", "-std=gnu11", "-D_GNU_SOURCE", "-Wall", "-Wextra", "-Werror", "-O2", "-static", "-s", "-o", work / "boot", HERE / "vmlab_boot.c")
     kernel.initrd(fetched, work / "boot", out / "initrd.img", ROOT_MODULES)
     add_own(root)
@@ -109,9 +110,9 @@ def make(work: Path, out: Path) -> None:
     run("mke2fs", "-q", "-t", "ext4", "-O", "^has_journal,^metadata_csum", "-E", "lazy_itable_init=1", "-d", root, out / "root.ext4", DISK_SIZE)
 
 
-def get(cache: Path) -> Path:
+def get(cache: Path, maker: Callable[[Path, Path], None] = make, recipe: tuple[Path, ...] = RECIPE) -> Path:
     """The image's folder. A killed run leaves nothing that counts; two runs at a time make one image."""
-    place = cache / recipe_sum()
+    place = cache / recipe_sum(recipe)
     cache.mkdir(parents=True, exist_ok=True)
     with open(cache / "lock", "w", encoding="utf-8") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
@@ -124,7 +125,7 @@ def get(cache: Path) -> Path:
         with tempfile.TemporaryDirectory(prefix="new-", dir=cache) as work:
             draft = Path(work) / "image"
             draft.mkdir()
-            make(Path(work), draft)
+            maker(Path(work), draft)
             (draft / "made.json").write_text(json.dumps({"seconds": round(time.monotonic() - started, 1)}) + "\n")
             os.rename(draft, place)
     return place

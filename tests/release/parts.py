@@ -27,6 +27,7 @@ PARTS = {
     "last-release": ["check-last-release"],
     "sanitizers": ["check-sanitizers"],
     "vm": ["check-vm"],
+    "xen": ["check-xen"],
     "torture-migrate": ["torture-migrate"],
     "torture-data": ["torture-data"],
     "torture": ["torture"],

@@ -1,0 +1,97 @@
+# SPDX-License-Identifier: Apache-2.0
+"""One real Xen host, and the life of its guests (make check-xen)."""
+
+import json
+
+import pytest
+
+from labproc import wait_for
+from vmlab_product import ORDER_S, domus, start_agent
+from xenlab import XenLab, define, form, tell
+
+LEFT = "xl list | sed 1,2d; dmsetup ls | grep domus- ; losetup -a; ls /run/domus/guests"
+
+
+@pytest.fixture(scope="module")
+def machines(build):
+    lab = XenLab(build)
+    try:
+        form(lab.up(1))
+        domus(lab.machines[0], "volume create web 8M")
+        yield lab.machines
+    finally:
+        lab.down()
+
+
+@pytest.fixture
+def host(machines):
+    yield machines[0]
+    domus(machines[0], "guest destroy web")
+    assert machines[0].run(LEFT).out == ""
+
+
+def shows(host, text):
+    wait_for(lambda: text in tell(host, "web", "show"), ORDER_S, f"the guest shows {text}", 2)
+
+
+def test_a_domu_starts_and_stops(host):
+    assert 600 < domus(host, "node show n1")["memory_mib"] < 760
+    define(host, "web")
+    domus(host, "guest start web")
+    assert host.lab.counts().errors == 0
+    assert "br0" in host.sh("readlink /sys/class/net/vif*/master")
+    assert "powered itself off" in domus(host, "guest stop web")["reason"]
+
+
+def test_pause_adoption_reboot_and_crash(host):
+    define(host, "web")
+    domus(host, "guest start web")
+    first = host.lab.counts()
+    domus(host, "guest pause web")
+    host.sh("pkill -9 domus-agentd")
+    start_agent(host)
+    wait_for(lambda: "found its process" in host.sh("cat /run/agent.log"), ORDER_S, "the agent adopts it", 2)
+    assert " --p--- " in host.sh("xl list web")
+    wait_for(lambda: host.run("/opt/domus guest resume web").status == 0, ORDER_S, "it is resumed", 2)
+    assert host.lab.counts().boot == first.boot
+    usage = json.loads(host.sh("/opt/domus-xen usage /run/domus $(basename /run/domus/guests/*.xen .xen)"))
+    assert usage["disk_writes"] > 0 and usage["cpu_us"] > 0
+    epoch = domus(host, "guest show web")["epoch"]
+    for word in ("reboot", "crash"):
+        boot = host.lab.record().boot
+        tell(host, "web", word)
+        wait_for(lambda: host.lab.record().boot != boot, ORDER_S, f"it boots after a {word}", 0.5)
+        assert (domus(host, "guest show web")["epoch"] == epoch) == (word == "reboot")
+    assert host.lab.counts()[2:] == (0, 0)
+
+
+def test_hot_changes_and_saved_memory(host):
+    define(host, "web", memory_max_mib=160, memory_mib=160, vcpus_max=2)
+    domus(host, "guest start web")
+    boot = host.lab.counts().boot
+    domus(host, "guest set web vcpus=2 memory=140M")
+    domus(host, "guest disk add web 4M")
+    domus(host, "guest nic add web br0")
+    domus(host, "volume resize web 12M")
+    shows(host, "cpus=2 disks=2 nics=2 disk_mib=12")
+    assert int(host.sh("xl list web").split()[-4]) <= 141
+    domus(host, "guest disk remove web disk1")
+    domus(host, "guest nic remove web net1")
+    shows(host, "disks=1 nics=1")
+    domus(host, "guest save web")
+    assert host.run(LEFT).out == ""
+    domus(host, "guest start web")
+    assert host.lab.counts()[1:] == (boot, 0, 0)
+
+
+def test_pv_on_a_file(host):
+    host.sh("mkdir -p /srv/files")
+    domus(host, "pool create files /srv/files")
+    domus(host, "volume create files/web 8M")
+    define(host, "web", type="pv", disks=[{"pool": "files", "volume": "web"}])
+    domus(host, "guest start web")
+    shows(host, "disk_mib=8")
+    assert host.sh("losetup -n -O DIO").strip() == "1"
+    domus(host, "volume resize files/web 12M")
+    shows(host, "disk_mib=12")
+    assert host.sh("head -c 8 /srv/files/web.raw") == "DOMUSXEN"
