@@ -28,6 +28,9 @@ You may see these programs in a process list. Do not run them by hand: their arg
 *domus-luns*
 	Asks an iSCSI server for its disks.
 
+*domus-xen*, *domus-xen-hotplug*
+	Do each step of a Xen guest, and connect its disks and NICs. See *domus-xen*(7).
+
 *domus-osinfo*
 	Detects which operating system an ISO holds. See *domus-install*(7).
 

@@ -44,10 +44,10 @@ With these resource agents, Pacemaker decides where the guests run.
 
 %build
 %set_build_flags
-%make_build product
+%make_build product NO_XEN=1
 
 %install
-%make_install PREFIX=%{_prefix} ZSHDIR=%{_datadir}/zsh/site-functions
+%make_install NO_XEN=1 PREFIX=%{_prefix} ZSHDIR=%{_datadir}/zsh/site-functions
 
 %pre agent
 # The installed hook runs here, and an older one does not know this word.
