@@ -145,7 +145,7 @@ static void check_host(const struct check_facts *f, findings *ret)
 		finding_add(ret, &clock, "this node", "its clock is not synchronised");
 	if (f->host.tcg_chosen)
 		finding_add(ret, &chosen, "this node", "emulation was chosen (--accel tcg)");
-	else if (!f->host.kvm)
+	else if (!f->host.kvm && !f->host.dom0 && !f->host.xen)
 		finding_add(ret, &kvm, "this node", "/dev/kvm is missing, or cannot be used");
 }
 
@@ -321,7 +321,7 @@ static void (*const checks[])(const struct check_facts *, findings *) = {
 	check_current, check_corosync, check_crypto, check_links,  check_ring,
 	check_retransmit, check_voters, check_joined, check_fence, check_macs,
 	check_versions, check_memory, check_pools,	check_shared, check_host,
-	check_programs, check_copies, check_guard, check_timing, check_pacemaker,
+	check_programs, check_copies, check_guard, check_timing, check_pacemaker, check_xen,
 };
 
 void check_all(const struct check_facts *f, findings *ret)

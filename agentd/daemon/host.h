@@ -7,5 +7,7 @@
 
 /* Does not block for long. */
 void host_look(const char *state_dir, bool tcg_chosen, struct host_facts *ret);
+/* Adds what concerns xendomains. It reads a few local files. */
+void host_look_at_xen(struct host_facts *ret);
 
 #endif

@@ -285,6 +285,11 @@ static void look_at_host(void *ctx, struct host_facts *ret)
 	struct agent *a = ctx;
 
 	host_look(a->options.state_dir, a->options.accel == ACCEL_TCG, ret);
+	ret->dom0 = xen_is_dom0();
+	ret->xen = a->xen.cpus > 0;
+	ret->dom0_fixed = a->xen.dom0_fixed;
+	if (ret->dom0)
+		host_look_at_xen(ret);
 }
 
 /*

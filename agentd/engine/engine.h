@@ -42,6 +42,10 @@ struct host_facts {
 	bool tcg_chosen;		/* by --accel */
 	bool conf_known;		/* corosync.conf could be read, */
 	uint32_t conf_token_ms;		/* and names this token; 0: none */
+	bool dom0, xen;			/* the host runs Xen; and the agent uses it. Then: */
+	bool dom0_fixed;		/* Xen was booted with dom0_mem */
+	bool xen_saves;			/* the service xendomains saves domains at shutdown */
+	char xen_starts[1024];		/* the names that it would start at boot, a space after each */
 	unsigned lacks;			/* a bit for each enum program that is not installed */
 };
 

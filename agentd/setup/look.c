@@ -25,9 +25,13 @@ bool look_is_current(const json_t *status)
 
 const char *look_watchdog_fault(void)
 {
-	if (*capture("^flags.* (hypervisor)\\b", system_read("/proc/cpuinfo")))
+	json_auto_t *xen = xen_look(); /* a dom0 always has the CPU flag */
+
+	if (xen ? json_is_true(json_object_get(xen, "nested"))
+		: *capture("^flags.* (hypervisor)\\b", system_read("/proc/cpuinfo")))
 		return "this host is a virtual machine, whose watchdog proves nothing";
-	if (!system_has(WATCHDOG) || strstr(system_read(WATCHDOG), "Software Watchdog"))
+	if (!system_has(WATCHDOG) || strstr(system_read(WATCHDOG), "Software Watchdog") ||
+	    strstr(system_read(WATCHDOG), "xen_wdt"))
 		return "this host has no hardware watchdog";
 	return NULL;
 }

@@ -197,6 +197,7 @@ static void plan_timing(struct setup *s)
 
 int plan_member(struct setup *s, struct err *ret_err)
 {
+	plan_xen(s);
 	if (!s->is_member)
 		plan_entry(s);
 	plan_timing(s);

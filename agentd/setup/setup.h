@@ -120,6 +120,9 @@ void plan_new_ring(struct setup *s, const struct conf_node *self, const char *te
 void plan_old_ring(struct setup *s);
 int plan_member(struct setup *s, struct err *ret_err); /* all but the ring */
 int plan_bridge(struct setup *s, struct err *ret_err);
+json_t *
+xen_look(void); /* plan_xen.c: what `domus-xen host` says, the caller's; NULL: no Xen node */
+void plan_xen(struct setup *s);
 int plan_pool(struct setup *s, struct err *ret_err);
 void plan_unmount(steps *list); /* of what plan_pool has mounted */
 

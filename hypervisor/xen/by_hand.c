@@ -80,6 +80,7 @@ int xen_ask_host(const char *program, const char *run_dir, struct xen_host *ret,
 		return r;
 	ret->memory_mib = jsonr_u64(json, "memory_mib");
 	ret->cpus = (uint32_t)jsonr_u64(json, "cpus");
+	ret->dom0_fixed = json_is_true(json_object_get(json, "dom0_fixed"));
 	if (!ret->cpus || STRCPY(ret->offers, jsonr_str(json, "offers")) < 0)
 		return err_set(ret_err, -EIO, "%s cannot ask Xen; is xen.service running?",
 			       program);

@@ -179,6 +179,12 @@ static void take_state(struct domain *d, const struct xen_status *s)
 	if (s->state != DOMAIN_FROZEN)
 		d->info.rebooted = s->rebooted;
 	d->info.state = reboots_in_place(d, s) ? DOMAIN_BEING_CREATED : s->state;
+	if (s->state == DOMAIN_SENT && s->bytes) { /* the caller reports these with the state */
+		d->info.sent_bytes = s->bytes;
+		d->info.remaining_bytes = 0;
+		d->info.total_ms = s->total_ms;
+		d->info.downtime_ms = s->downtime_ms;
+	}
 	d->info.was_running = s->ran;
 	d->info.pid = (int)s->usage.pid;
 	STRCPY(d->sign, s->sign);

@@ -115,9 +115,6 @@ void migrate_progress(void *ctx, const struct xen_status *s)
 /* A cancel is done before the outcome is told, as with every step. */
 static void after_send(struct domain *d, const struct xen_status *s)
 {
-	d->info.sent_bytes = s->bytes;
-	d->info.total_ms = s->total_ms;
-	d->info.downtime_ms = s->downtime_ms;
 	if (d->step == STEP_CANCEL_SEND)
 		domain_done(d, &(struct err){ 0 });
 	if (s->state == DOMAIN_SENT)
@@ -138,7 +135,7 @@ static void connected(void *ctx, int fd, const struct err *err)
 	}
 	d->stream = fd;
 	d->info.state = DOMAIN_SENDING;
-	d->info.sent_bytes = 0;
+	d->info.sent_bytes = d->info.total_ms = d->info.downtime_ms = 0;
 	d->info.remaining_bytes = d->info.total_bytes = (uint64_t)d->record.spec->memory_mib << 20;
 	domain_work(d, (struct work){ XEN_SEND, TAKE_PTR(d->way), after_send });
 	domain_done(d, err);

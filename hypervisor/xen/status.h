@@ -7,7 +7,7 @@
  * JSON line each. The last one tells what Xen shows, also after a failure. It may be killed at any
  * moment; `look` tells then what has become of the domain. It dies with its parent.
  *
- *	domus-xen host RUN_DIR    prints {memory_mib, cpus, offers}
+ *	domus-xen host RUN_DIR    prints {memory_mib, cpus, offers, nested, dom0_fixed}
  *	domus-xen watch RUN_DIR   prints {UUID: SIGN, ...} when that changes, and every 2 s
  *	domus-xen hold RUN_DIR    see hypervisor/xen_names.h */
 #ifndef DOMUS_XEN_STATUS_H

@@ -16,8 +16,9 @@ The agent chooses its driver when it starts. It stays with QEMU while guests of 
 
 . Install _domus-xen_. That brings the hypervisor.
 . Give dom0 a fixed size: add *dom0_mem=2G,max:2G* to GRUB_CMDLINE_XEN_DEFAULT in _/etc/default/grub.d/xen.cfg_, and run *update-grub*. Domus never shrinks dom0.
-. Run *systemctl mask xendomains*. That service saves all domains at shutdown and restores them at boot, so it could run a guest a second time.
 . Reboot into Xen, and run *domus setup*.
+
+Debian's service _xendomains_ saves all domains at shutdown and restores them at boot, so it could run a guest a second time. *setup* turns that off in _/etc/default/xendomains_. *domus check* reports it, and also a guest's file in _/etc/xen/auto_.
 
 A node offers the memory that Xen has free when the agent starts, with that of its own guests. Domains that *xl* has started count as used then, and Domus never touches them. A guest does not start on a node where another domain has its uuid or name.
 

@@ -12,6 +12,7 @@
 struct xen_host {
 	uint64_t memory_mib; /* for our guests, also those that run */
 	uint32_t cpus;
+	bool dom0_fixed; /* Xen was booted with dom0_mem */
 	char offers[8192];
 };
 

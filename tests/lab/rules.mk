@@ -86,8 +86,8 @@ torture:
 	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture.py $(or $(ROUNDS),200) $(or $(SEED),1)
 
 #	make check-xen [K=word]		real Xen on emulated hosts; it needs an otherwise idle machine
-XEN_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-dm domus-keep domus-guardd domus-xen domus-xen-hotplug) \
-	$(B)/guest/vmlinux $(B)/guest/domu.img
+XEN_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-dm domus-keep domus-guardd domus-setup domus-xen domus-xen-hotplug) \
+	$(B)/guest/vmlinux $(B)/guest/domu.img $(B)/guest/stamp
 .PHONY: check-xen
 check-xen:
 	@packaging/deps.sh install vm

@@ -68,6 +68,7 @@ def test_each_guest_stays_with_its_hypervisor(mixed):
     assert "hypervisor:xen" in refusal(lambda: mixed.ask("guest", "migrate", "web", "n3", "--force")).text
     mixed.ask("node", "drain", "n1")
     assert domain(mixed, "n2")["memory"] == memory and domain(mixed, "n2")["runs"]
+    assert mixed.guest("web")["last_move"]["total_ms"] > 0
     assert "hypervisor:xen" in mixed.node("n3").exec("domus", "plan", "fail", "n2", check=False).stdout
     mixed.ask("node", "activate", "n1")
     mixed.ask("guest", "destroy", "web")

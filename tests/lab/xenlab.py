@@ -21,8 +21,8 @@ from vmlab import Machine, VmLab
 from vmlab_product import BRIDGE, DISK, JOIN_S, ORDER_S, TOKEN_MS, domus, start_agent
 
 MEMORY_MIB = 1400
-# QEMU's emulation of these features does not satisfy Xen.
-CPU = "max,-smap,-smep,-la57,-pku,-xsave,-avx,-avx2"
+# QEMU's emulation of these features does not satisfy Xen. Without the last one it passes for hardware.
+CPU = "max,-smap,-smep,-la57,-pku,-xsave,-avx,-avx2,-hypervisor"
 XEN_ARGUMENTS = "console=com1 dom0_mem=640M,max:640M spec-ctrl=no xpti=no"
 GUEST_ARGUMENTS = "console=hvc0 quiet mitigations=off cryptomgr.notests initcall_blacklist=init_kprobe_trace"
 XEN_SERVICES = """set -e
@@ -35,6 +35,7 @@ sed -i "s/^.*access-log-nb-files.*/access-log-nb-files = 0/" /etc/xen/oxenstored
 ./xen-init-dom0 >/dev/null
 ./xenconsoled --log=guest </dev/null >/dev/null 2>&1
 """
+DELAY_S = 12
 MAGIC = b"DOMUSXEN"
 
 
@@ -71,8 +72,8 @@ class XenLab(VmLab):
 
     machine = XenMachine
 
-    def __init__(self, build: Path, cpu: str = CPU) -> None:
-        super().__init__(build, "xen", tuple(map(Path, os.environ["VM_PROGRAMS"].split())), (512,), MEMORY_MIB, cpu,
+    def __init__(self, build: Path) -> None:
+        super().__init__(build, "xen", tuple(map(Path, os.environ["VM_PROGRAMS"].split())), (512,), MEMORY_MIB, CPU,
                          xenlab_image.get(build / "cache/xenlab"))
 
     def record(self) -> Record:
@@ -116,7 +117,15 @@ def define(machine: Machine, name: str, **keys: object) -> None:
     """The test guest, on the volume of its name. An emulated CPU cannot emulate a time stamp counter."""
     spec = {"name": name, "hypervisor": "xen", "memory_mib": 128, "kernel": "/opt/vmlinux", "initrd": "/opt/domu.img",
             "cmdline": GUEST_ARGUMENTS, "tsc_mode": "native", "disks": [{"volume": name}], "nics": [{"bridge": "br0"}]}
-    machine.sh(f"printf %s {shlex.quote(json.dumps(spec | keys))} | /opt/domus guest define -")
+    spec = {key: value for key, value in (spec | keys).items() if value is not None}
+    machine.sh(f"printf %s {shlex.quote(json.dumps(spec))} | /opt/domus guest define -")
+
+
+def slow_down(machine: Machine, volume: str) -> None:
+    """From now on each write takes DELAY_S below the valve, so that one is nearly always under way."""
+    _, sectors, _, *place = machine.sh(f"dmsetup table vg0-{volume}").split()
+    table = f"0 {sectors} delay {' '.join(place)} 0 {' '.join(place)} {DELAY_S * 1000}"
+    machine.sh(f"dmsetup reload vg0-{volume} --table '{table}' && dmsetup resume vg0-{volume}")
 
 
 def tell(machine: Machine, name: str, word: str) -> str:

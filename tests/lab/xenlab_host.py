@@ -2,12 +2,16 @@
 """One real Xen host, and the life of its guests (make check-xen)."""
 
 import json
+import re
 
 import pytest
 
+from clusterkit import keeps
+from guardkit import STILL
 from labproc import wait_for
+from vmlab_guard import GUARDD, order
 from vmlab_product import ORDER_S, domus, start_agent
-from xenlab import XenLab, define, form, tell
+from xenlab import DELAY_S, XenLab, define, form, slow_down, tell
 
 LEFT = "xl list | sed 1,2d; dmsetup ls | grep domus- ; losetup -a; ls /run/domus/guests"
 
@@ -37,6 +41,7 @@ def shows(host, text):
 def test_a_domu_starts_and_stops(host):
     assert 600 < domus(host, "node show n1")["memory_mib"] < 760
     define(host, "web")
+    assert "xendomains saves" in host.run("/opt/domus check").out
     domus(host, "guest start web")
     assert host.lab.counts().errors == 0
     assert "br0" in host.sh("readlink /sys/class/net/vif*/master")
@@ -84,6 +89,11 @@ def test_hot_changes_and_saved_memory(host):
     assert host.lab.counts()[1:] == (boot, 0, 0)
 
 
+def test_setup_turns_the_saving_of_xendomains_off(machines):
+    said = machines[0].run("PATH=/opt:$PATH domus setup --dry-run")
+    assert 'XENDOMAINS_SAVE=""' in said.out and "MiB for guests" in said.out, said
+
+
 def test_pv_on_a_file(host):
     host.sh("mkdir -p /srv/files")
     domus(host, "pool create files /srv/files")
@@ -95,3 +105,44 @@ def test_pv_on_a_file(host):
     domus(host, "volume resize files/web 12M")
     shows(host, "disk_mib=12")
     assert host.sh("head -c 8 /srv/files/web.raw") == "DOMUSXEN"
+
+
+def test_hvm_boots_from_its_disk(host):
+    domus(host, "volume create sector 4M")
+    define(host, "web", type="hvm", kernel=None, initrd=None, cmdline=None, memory_mib=64, disks=[{"volume": "sector"}])
+    host.sh("lvchange -ay vg0/sector && dd if=/opt/stamp of=/dev/vg0/sector conv=fsync && lvchange -an vg0/sector")
+    domus(host, "guest start web")
+    wait_for(lambda: re.search(r"[0-9a-fA-F]{8}", tell(host, "web", "")), ORDER_S, "it prints its counter", 2)
+    assert host.sh("timeout 20 socat -u UNIX-CONNECT:$(ls /run/domus/consoles/*.vnc),readbytes=3 -") == "RFB"
+    assert host.sh("cat /sys/fs/cgroup/domus-guests/*.model/cgroup.procs").split()
+    domus(host, "guest pause web")
+    domus(host, "guest resume web")
+
+
+def writes_no_more(host):
+    last = host.lab.record()
+    keeps(lambda: host.lab.record() == last, "a write has landed late", DELAY_S + 2)
+
+
+def test_no_write_lands_after_a_destroy(host):
+    define(host, "web")
+    domus(host, "guest start web")
+    host.lab.counts()
+    slow_down(host, "web")
+    domus(host, "guest destroy web")
+    writes_no_more(host)
+
+
+def test_no_write_lands_once_the_guard_calls_it_still(machines):
+    """The last test: the watchdog stays armed. One host is no three voters, so a script plays the agent."""
+    host = machines[0]
+    define(host, "web")
+    domus(host, "guest start web")
+    host.lab.counts()
+    host.sh("pkill -STOP domus-agentd; modprobe i6300esb")
+    host.start(GUARDD)
+    wait_for(lambda: order(host, watchdog_s=120).watchdog_s, ORDER_S, "the guard arms", 2)
+    slow_down(host, "web")
+    wait_for(lambda: order(host, 1, watchdog_s=120).phase == STILL, ORDER_S, "all is still", 0.2)
+    writes_no_more(host)
+    assert " --p--- " in host.sh("xl list web")

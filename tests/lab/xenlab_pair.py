@@ -40,7 +40,8 @@ def test_a_cancelled_migration_leaves_it_running(machines):
 def test_it_migrates_live(machines):
     first, second = machines
     boot = first.lab.record().boot
-    print(domus(first, "guest migrate web n2")["last_move"])
+    moved = domus(first, "guest migrate web n2")["last_move"]
+    assert 0 < moved["downtime_ms"] < moved["total_ms"]
     assert first.lab.counts()[1:] == (boot, 0, 0)
     wait_for(lambda: not domains(first), ORDER_S, "the source has cleared up", 2)
     assert domains(second) == ["web"]
@@ -51,7 +52,7 @@ def test_it_runs_on_the_other_host_after_a_crash(machines):
     lost, other = machines if owner == "n1" else reversed(machines)
     before = lost.lab.record()
     lost.power_off()
-    wait_for(lambda: other.run(f"/opt/domus node confirm-off {owner} --yes").status == 0, ORDER_S, "the proof", 3)
+    wait_for(lambda: other.run(f"/opt/domus ledger force --verified-off {owner} --yes").status == 0, 120, "the proof", 3)
     wait_for(lambda: other.lab.record().boot != before.boot, ORDER_S, "it boots again", 0.5)
     after = other.lab.counts()
     assert after.count > before.count and after[2:] == (0, 0)

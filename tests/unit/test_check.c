@@ -470,6 +470,27 @@ static void test_pool_and_host(void **state)
 	assert_int_equal(f->found.n, 0);
 }
 
+/* A dom0 has no KVM, and needs none. */
+static void test_xen(void **state)
+{
+	struct fixture *f = *state;
+	struct host_facts *host = &f->facts.host;
+	struct guest *g = mem_new(struct guest);
+
+	host->kvm = false;
+	host->dom0 = true;
+	finds(f, SEVERITY_WARNING, "this node", "does not use it");
+	host->xen = true;
+	finds(f, SEVERITY_WARNING, "this node", "no fixed size");
+	host->dom0_fixed = host->xen_saves = true;
+	finds(f, SEVERITY_ERROR, "this node", "saves all domains");
+	host->xen_saves = false;
+	STRCPY(g->name, "web1");
+	map_put(f->facts.model->guests, g->name, g);
+	STRCPY(host->xen_starts, "other web1 ");
+	finds(f, SEVERITY_ERROR, "this node", "a file for guest web1");
+}
+
 /* A missing program is named with its package, unless this node has no use for it. */
 static void test_programs(void **state)
 {
@@ -495,7 +516,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		WITH(test_all_is_well),
 		WITH(test_programs), WITH(test_severities), WITH(test_ring),	  WITH(test_options),
-		WITH(test_macs),
+		WITH(test_macs), WITH(test_xen),
 		WITH(test_timings), WITH(test_outages), WITH(test_tokens_differ), WITH(test_pools_that_are_not_shared),
 		WITH(test_without_corosync), WITH(test_voters), WITH(test_fencing),
 		WITH(test_versions),	WITH(test_pool_and_host), WITH(test_names), WITH(test_memory), WITH(test_beginning), WITH(test_two_node_left_over),

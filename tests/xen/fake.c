@@ -116,7 +116,7 @@ static int facts(void *h, struct host_facts *ret, struct buf *offers, struct err
 {
 	const struct fake *f = h;
 
-	*ret = (struct host_facts){ 4096, 4, f->world->nested };
+	*ret = (struct host_facts){ 4096, 4, f->world->nested, true };
 	each_domain(d, f) ret->free_mib -= d->row.id ? d->row.memory_bytes >> 20 : 0;
 	buf_str(offers, "hypervisor:xen xen-version:4.17 xen:pv xen:pvh xen:hvm vendor:Fake ");
 	return trap(f, "facts", ret_err);

@@ -50,7 +50,8 @@ struct machine {
 struct host_facts {
 	uint64_t free_mib;
 	uint32_t cpus;
-	bool nested; /* Xen itself runs in a virtual machine */
+	bool nested;     /* Xen itself runs in a virtual machine */
+	bool dom0_fixed; /* it was booted with dom0_mem */
 };
 
 struct host_ops {

@@ -50,8 +50,9 @@ int serve_facts(const struct host *host, const char *dir)
 		if (has_phase(dir, d))
 			facts.free_mib += d->memory_bytes >> 20;
 	vec_free(&all);
-	json = json_pack("{s:I, s:I, s:s}", "memory_mib", (json_int_t)facts.free_mib, "cpus",
-			 (json_int_t)facts.cpus, "offers", buf_cstr(&offers));
+	json = json_pack("{s:I, s:I, s:s, s:b, s:b}", "memory_mib", (json_int_t)facts.free_mib,
+			 "cpus", (json_int_t)facts.cpus, "offers", buf_cstr(&offers), "nested",
+			 facts.nested, "dom0_fixed", facts.dom0_fixed);
 	return json_dumpf(json, stdout, JSON_COMPACT) < 0 || puts("") < 0;
 }
 

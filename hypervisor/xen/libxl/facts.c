@@ -39,6 +39,7 @@ int real_facts(void *h, struct host_facts *ret, struct buf *offers, struct err *
 		return -EIO;
 	*ret = (struct host_facts){ .free_mib = free_kib / KIB_PER_MIB,
 				    .cpus = info.nr_cpus,
+				    .dom0_fixed = strstr(version->commandline ?: "", "dom0_mem="),
 				    .nested = info.hw_cap[HYPERVISOR_WORD] >> HYPERVISOR_BIT & 1 };
 	buf_printf(offers, "hypervisor:xen xen-version:%d.%d %s%s", version->xen_version_major,
 		   version->xen_version_minor, info.cap_pv ? "xen:pv " : "",
