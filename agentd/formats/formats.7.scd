@@ -97,7 +97,7 @@ The command parses its own output, and reports each key that does not survive th
 *domus import pacemaker* _FILE_ [_DIRECTORY_] converts Pacemaker's configuration (CIB), as printed by *cibadmin -Q*. _FILE_ may be *-* for standard input. It is limited to 16 MiB, and must have no DOCTYPE.
 The command needs no cluster and changes none.
 
-It prints a definition for each VirtualDomain and Xen resource, the rules, the commands that set everything up, and
+It prints a definition for each VirtualDomain resource (for QEMU) and Xen resource (for Xen), the rules, the commands that set everything up, and
 a list by id of what differs or has no equivalent. In JSON these are *guests*, *rules*, *commands* and *differences*.
 With _DIRECTORY_, it writes _NAME_.json and *rules* there. If one of these files exists, none is written (exit code 4).
 

@@ -230,19 +230,21 @@ void guests_add(struct import *im, xmlNode *primitive)
 	xmlNode *file = cib_pair(im, primitive, "instance_attributes", xen ? "xmfile" : "config");
 	xmlNode *name = xen ? cib_pair(im, primitive, "instance_attributes", "name") : NULL;
 	struct import_guest g = { .primitive = primitive };
-	json_auto_t *read = machine_read(im, primitive, cib_value(file));
+	json_auto_t *read = machine_read(im, primitive, cib_value(file), xen);
 	json_t *definition = json_object_get(read, "definition"), *source;
 	size_t i;
 
 	if (xen)
-		report_difference(im, primitive,
-				  "Domus runs the guest under QEMU, not Xen: the guest needs "
-				  "virtio drivers, and a boot loader or a kernel");
+		report_difference(
+			im, primitive,
+			"the guest stays on Xen, so its hosts need the package domus-xen");
 	g.name = choose_name(im, primitive,
 			     name ? cib_value(name)
 				  : report_text(im, "%s", jsonr_str(definition, "name")));
 	g.spec =
 		json_pack("{s:s, s:i, s:i}", "name", g.name, "memory_mib", GUESSED_MIB, "vcpus", 1);
+	if (xen)
+		json_object_set_new(g.spec, "hypervisor", json_string("xen"));
 	json_object_del(definition, "name");
 	json_object_update(g.spec, definition);
 	set_size(im, &g, "memory_mib", (int64_t)jsonr_u64(definition, "memory_mib"),

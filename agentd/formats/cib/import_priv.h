@@ -110,7 +110,7 @@ const char *resources_names(struct import *im, struct unit u);
 void guests_add(struct import *im, xmlNode *primitive);
 
 /* What foreign_read makes of a guest's own file, which the caller owns; NULL after the reason was listed. */
-json_t *machine_read(struct import *im, xmlNode *primitive, const char *path);
+json_t *machine_read(struct import *im, xmlNode *primitive, const char *path, bool xen);
 
 /* A rule of Pacemaker as a condition on nodes; NULL after the reason was listed. */
 const char *condition_of(struct import *im, xmlNode *rule);

@@ -8,7 +8,8 @@
 
 #define FILE_MAX_MIB 1
 
-static int read_file(const char *path, const char *id, json_t **ret, struct err *ret_err)
+static int read_file(const char *path, const struct foreign_wishes *wishes, json_t **ret,
+		     struct err *ret_err)
 {
 	_cleanup_(buf_free) struct buf text = { 0 };
 	const struct format *format;
@@ -22,18 +23,17 @@ static int read_file(const char *path, const char *id, json_t **ret, struct err 
 	    foreign_decode(&text, ret_err) < 0)
 		return -EINVAL;
 	format = foreign_recognise(buf_cstr(&text), ret_err);
-	return format ? foreign_read(format, &text, &(struct foreign_wishes){ .file = id }, ret,
-				     ret_err)
-		      : -EINVAL;
+	return format ? foreign_read(format, &text, wishes, ret, ret_err) : -EINVAL;
 }
 
-json_t *machine_read(struct import *im, xmlNode *primitive, const char *path)
+json_t *machine_read(struct import *im, xmlNode *primitive, const char *path, bool xen)
 {
+	const struct foreign_wishes wishes = { .file = xml_attr(primitive, "id"), .xen = xen };
 	json_t *read = NULL, *note;
 	struct err err;
 	size_t i;
 
-	if (read_file(path, xml_attr(primitive, "id"), &read, &err) < 0)
+	if (read_file(path, &wishes, &read, &err) < 0)
 		report_difference(im, primitive, "the definition lacks disks and NICs: %s%s%s",
 				  path, *path ? ": " : "", err.text);
 	json_array_foreach(json_object_get(read, "notes"), i, note)
