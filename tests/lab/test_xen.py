@@ -61,6 +61,7 @@ def start(cluster, name="web", on="n1", **keys):
 
 def test_each_guest_stays_with_its_hypervisor(mixed):
     memory = start(mixed)
+    assert "hypervisor=xen type=pvh" in mixed.node("n1").exec("domus", "guest", "show", "web").stdout
     assert mixed.ask("node", "show", "n1")["memory_mib"] == 4096
     mixed.ask("guest", "define", "-", stdin='{"name": "kvm", "memory_mib": 32}')
     assert mixed.ask("guest", "show", "kvm")["default_cpu"] != "Nehalem"

@@ -310,6 +310,35 @@ static void test_signs(void **state)
 	}
 }
 
+/* What a hypervisor cannot honour is refused by name, and no two drives have one name. */
+static void test_xen(void **state)
+{
+#define XEN "\"hypervisor\":\"xen\","
+	static const char *const rows[][2] = {
+		{ XEN "\"disks\":[{\"volume\":\"a\",\"vdev\":\"xvda2\"},{\"volume\":\"b\",\"vdev\":\"xvda1\"}]", NULL },
+		{ XEN "\"tablet\":true", NULL },
+		{ XEN "\"tablet\":true,\"kernel\":\"/k\"", "\"tablet\" is not supported for a Xen guest of type pvh" },
+		{ XEN "\"disks\":[{\"volume\":\"a\",\"iops\":5}]", "\"iops\" is not supported" },
+		{ XEN "\"disks\":[{\"volume\":\"a\"},{\"volume\":\"b\",\"vdev\":\"hda\"}]", "two drives would be hda" },
+		{ XEN "\"disks\":[{\"volume\":\"a\",\"vdev\":\"xvdd\"}],\"cdroms\":[{\"volume\":\"b\"}]", "two drives would be xvdd" },
+		{ XEN "\"disks\":[{\"volume\":\"a\",\"vdev\":\"vda\"}]", "such as xvda" },
+		{ "\"type\":\"pv\"", "\"type\" needs" },
+		{ "\"hypervisor\":\"\"", "must be \"qemu\" or \"xen\"" },
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+		_cleanup_(buf_free) struct buf text = { 0 };
+		struct err err = { 0 };
+
+		buf_printf(&text, "{\"name\":\"a\",\"memory_mib\":64,%s}", rows[i][0]);
+		spec_parse(text.data, text.len, &spec, &err);
+		if (rows[i][1] ? !strstr(err.text, rows[i][1]) : !spec || spec_level(spec) != 9)
+			fail_msg("%s: %s", text.data, err.text);
+	}
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -323,6 +352,7 @@ int main(void)
 		cmocka_unit_test(test_names),
 		cmocka_unit_test(test_tables),
 		cmocka_unit_test(test_steps),
+		cmocka_unit_test(test_xen),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

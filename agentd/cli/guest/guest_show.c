@@ -38,12 +38,19 @@ static void show_volumes(struct cli *cli, const json_t *volumes)
 			   cli_str(v, "access"));
 }
 
-static void show_domain(struct cli *cli, const json_t *domain)
+static bool is_of_xen(const json_t *g)
 {
+	return !strcmp(cli_str(json_object_get(g, "spec"), "hypervisor"), "xen");
+}
+
+static void show_domain(struct cli *cli, const json_t *g)
+{
+	const json_t *domain = json_object_get(g, "domain");
+
 	if (!json_is_object(domain))
 		return;
-	show_linef(cli, "process", "%" PRId64 " here, %s%s", cli_int(domain, "pid"),
-		   cli_str(domain, "state"), cli_bool(domain, "kvm") ? ", KVM" : ", without KVM");
+	show_linef(cli, is_of_xen(g) ? "domain" : "process", "%" PRId64 " here, %s%s", cli_int(domain, "pid"),
+		   cli_str(domain, "state"), is_of_xen(g) ? "" : cli_bool(domain, "kvm") ? ", KVM" : ", without KVM");
 	if (*cli_str(domain, "vnc"))
 		show_line(cli, "vnc", cli_str(domain, "vnc"));
 }
@@ -91,7 +98,7 @@ static void show(struct cli *cli, const struct reply *r)
 		show_line(cli, "install", cli_str(json_object_get(g, "installation"), "phase"));
 	show_linef(cli, "memory", "%" PRId64 " MiB", cli_int(g, "memory_mib"));
 	if (cli_int(g, "memory_qemu_mib"))
-		show_linef(cli, "for QEMU", "up to %" PRId64 " MiB beside that", cli_int(g, "memory_qemu_mib"));
+		show_linef(cli, is_of_xen(g) ? "for Xen" : "for QEMU", "up to %" PRId64 " MiB beside that", cli_int(g, "memory_qemu_mib"));
 	show_linef(cli, "vcpus", "%" PRId64, cli_int(g, "vcpus"));
 	facts_show(cli, json_object_get(g, "facts"));
 	show_line(cli, "uuid", cli_str(g, "uuid"));
@@ -107,7 +114,7 @@ static void show(struct cli *cli, const struct reply *r)
 		show_linef(cli, "saved", "it resumes from the memory in %s", cli_str(json_object_get(g, "saved"), "volume"));
 	for (size_t i = 0; i < json_array_size(json_object_get(g, "memories")); i++)
 		show_linef(cli, "snapshot", "%s has its memory", cli_str(json_array_get(json_object_get(g, "memories"), i), "snapshot"));
-	show_domain(cli, json_object_get(g, "domain"));
+	show_domain(cli, g);
 	if (cli_bool(json_object_get(g, "move"), "encrypted"))
 		show_line(cli, "migration", "encrypted");
 	show_last_move(cli, json_object_get(g, "last_move"), r->now_us);

@@ -84,7 +84,7 @@ void machine_show(struct cli *cli, const json_t *g)
 		"tpm",        "boot",     "vcpus_max", "memory_max_mib",
 		"balloon",    "tablet",   "serials",   "clock",
 		"cloud_init", "hostname", "watchdog",  "agent_timeout_s",
-		"on_silence", NULL
+		"on_silence", "type",     "tsc_mode",  NULL
 	};
 	_cleanup_(buf_free) struct buf machine = { 0 }, pending = { 0 };
 	const json_t *spec = json_object_get(g, "spec"), *lack;
@@ -94,10 +94,14 @@ void machine_show(struct cli *cli, const json_t *g)
 		return; /* an older agent */
 	if (*cli_str(spec, "description"))
 		show_line(cli, "description", cli_str(spec, "description"));
-	if (cli_int(g, "layout"))
+	if (cli_int(g, "layout") && !*cli_str(spec, "hypervisor"))
 		buf_printf(&machine, "layout %d, ", (int)cli_int(g, "layout"));
-	buf_printf(&machine, "cpu=%s",
-		   *cli_str(spec, "cpu") ? cli_str(spec, "cpu") : cli_str(g, "default_cpu"));
+	if (*cli_str(spec, "hypervisor"))
+		buf_printf(&machine, "hypervisor=%s", cli_str(spec, "hypervisor"));
+	else
+		buf_printf(&machine, "cpu=%s",
+			   *cli_str(spec, "cpu") ? cli_str(spec, "cpu")
+						 : cli_str(g, "default_cpu"));
 	put_settings(spec, keys, &machine);
 	show_line(cli, "machine", buf_cstr(&machine));
 	show_devices(cli, "disk", json_object_get(spec, "disks"));
