@@ -28,7 +28,7 @@ GUEST_ARGUMENTS = "console=hvc0 quiet mitigations=off cryptomgr.notests initcall
 XEN_SERVICES = """set -e
 modprobe -a xen_evtchn xen_gntdev xen_gntalloc xen_privcmd xen_blkback xen_netback xenfs loop
 mount -t xenfs xenfs /proc/xen
-mkdir -p /run/xen /run/xenstored /var/log/xen /var/lib/xen
+mkdir -p /run/xen /run/xenstored /var/log/xen/console /var/lib/xen
 cd /usr/lib/xen-4.*/bin
 sed -i "s/^.*access-log-nb-files.*/access-log-nb-files = 0/" /etc/xen/oxenstored.conf
 ./oxenstored </dev/null >/dev/null 2>&1

@@ -49,7 +49,7 @@ static int change_disks(struct real *r, uint32_t id, const struct machine *m)
 	return rc;
 }
 
-/* A device model could not follow a migration with a NIC that was added later. */
+/* Only a guest with Xen's driver sees it. An emulated twin comes with the next start. */
 static int add_nic(struct real *r, uint32_t id, const struct machine *m,
 		   const struct spec_nic *wanted)
 {
