@@ -123,9 +123,8 @@ def define(machine: Machine, name: str, **keys: object) -> None:
 
 def slow_down(machine: Machine, volume: str) -> None:
     """From now on each write takes DELAY_S below the valve, so that one is nearly always under way."""
-    _, sectors, _, *place = machine.sh(f"dmsetup table vg0-{volume}").split()
-    table = f"0 {sectors} delay {' '.join(place)} 0 {' '.join(place)} {DELAY_S * 1000}"
-    machine.sh(f"dmsetup reload vg0-{volume} --table '{table}' && dmsetup resume vg0-{volume}")
+    slow = f"s/linear \\(.*\\)/delay \\1 0 \\1 {DELAY_S * 1000}/"
+    machine.sh(f"dmsetup table vg0-{volume} | sed '{slow}' | dmsetup reload vg0-{volume} && dmsetup resume vg0-{volume}")
 
 
 def tell(machine: Machine, name: str, word: str) -> str:

@@ -74,10 +74,15 @@ static bool run_quietly(struct dm_task *t)
 
 static int show(const char *name, struct shown *ret, struct err *ret_err)
 {
+	_cleanup_(task_free) struct dm_task *info = task_new(DM_DEVICE_INFO, name);
 	_cleanup_(task_free) struct dm_task *t = task_new(DM_DEVICE_TABLE, name);
 	char *type = NULL, *params = NULL;
 	uint64_t start;
 
+	*ret = (struct shown){ 0 };
+	/* libdevmapper would log the table of a missing device as an error. */
+	if (info && dm_task_run(info) && dm_task_get_info(info, &ret->info) && !ret->info.exists)
+		return 0;
 	*ret = (struct shown){ 0 };
 	if (!t || !dm_task_run(t) || !dm_task_get_info(t, &ret->info))
 		return t && dm_task_get_errno(t) == ENXIO ? 0 : failed(name, "show", ret_err);
