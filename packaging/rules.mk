@@ -18,6 +18,7 @@ install-system:
 	install -D -m 0644 packaging/completion/domus.zsh $(DESTDIR)$(ZSHDIR)/_domus
 	install -d $(DESTDIR)$(PREFIX)/share/man/man8
 	$(foreach h,$(HELPERS),ln -sf domus-helpers.8 $(DESTDIR)$(PREFIX)/share/man/man8/$h.8$(newline))
+	$(foreach h,domus-xen domus-xen-hotplug,ln -sf ../man7/domus-xen.7 $(DESTDIR)$(PREFIX)/share/man/man8/$h.8$(newline))
 
 # Without the images and secrets of a make-image that was run in this tree.
 install-examples:
