@@ -317,7 +317,7 @@ def type_section(cluster, title):
     lines = [line for block in re.findall(r"```\n(.*?)```", text, re.S) for line in block.splitlines()]
     assert lines
     said = [say(cluster, *shlex.split(re.sub(r" /(mnt|root)", " /srv", line))[1:]) for line in lines]
-    assert not [(done.args[-5:], done.stderr) for done in said if done.returncode]
+    assert not [(done.args[-5:], done.stdout, done.stderr) for done in said if done.returncode]
     return "".join(done.stdout for done in said)
 
 
@@ -349,7 +349,9 @@ def test_the_guide(own):
         shutil.rmtree(entry) if entry.is_dir() else entry.unlink()
     type_section(own, "The storage is lost")
     assert all_is_well()
-    await_stored(own, srv / "backup", lambda stored: {guest["desired"] for guest in stored["guests"]} == {"running"})
+    # Until a second node has seen the pool's new mark, its volumes count as one node's own.
+    await_stored(own, srv / "backup", lambda stored: {guest["desired"] for guest in stored["guests"]} == {"running"}
+                 and not any(volume.get("only_on") for volume in stored["volumes"]))
     lose_cluster(own, ("backup", "passphrase"))
     type_section(own, "Everything is lost")
     wait_for(all_is_well, 30, "the guests do not run", 0.2)
