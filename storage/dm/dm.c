@@ -3,6 +3,8 @@
 #include "dm.h"
 #include "table.h"
 
+#include "base/lent.h"
+
 #include <libdevmapper.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -20,6 +22,7 @@ struct device {
 	dm_table table;
 	bool odd; /* it has a piece that is none of a disk: the error that a cut leaves, or another one's work */
 	bool cut; /* there is nothing but that error */
+	bool lent; /* base/lent.h */
 };
 
 /* What fails is told by its caller, in a sentence. */
@@ -86,6 +89,18 @@ static int no_answer(const struct device *d, struct err *ret_err)
 	return err_set(ret_err, -EIO, "%s: device-mapper does not answer: is the module dm_mod loaded?", d->name);
 }
 
+struct mark {
+	char path[sizeof(LENT_MARK) + NAME_MAX_SIZE];
+};
+
+static struct mark lent_mark(const struct device *d)
+{
+	struct mark mark;
+
+	snprintf(mark.path, sizeof(mark.path), LENT_MARK "%s", d->name);
+	return mark;
+}
+
 /* @d->name is set. */
 static int look(struct device *d, struct err *ret_err)
 {
@@ -94,7 +109,7 @@ static int look(struct device *d, struct err *ret_err)
 	const char *uuid;
 
 	vec_clear(&d->table);
-	d->odd = false;
+	d->odd = d->lent = false;
 	if (!info || !t || !dm_task_run(info) || !dm_task_get_info(info, &d->info))
 		return no_answer(d, ret_err);
 	if (!d->info.exists)
@@ -105,6 +120,7 @@ static int look(struct device *d, struct err *ret_err)
 	uuid = dm_task_get_uuid(info);
 	snprintf(d->uuid, sizeof(d->uuid), "%s", uuid ? uuid : "");
 	read_table(t, d);
+	d->lent = d->info.open_count && !d->cut && access(lent_mark(d).path, F_OK) == 0;
 	return 0;
 }
 
@@ -196,8 +212,14 @@ static int busy(const struct device *d, struct err *ret_err)
 		       d->info.minor);
 }
 
+/* Open, and without a link of ours: nobody else may write to it, and no guest of ours has. */
+static bool is_hosts_own(const struct dm_place *at, const struct device *d)
+{
+	return d->info.open_count && !d->lent && access(at->link, F_OK) < 0;
+}
+
 /*
- * Has the device show @table, whatever was there. One that is open, and has no link of ours, is the host's own: nobody else may write to it. One that shows
+ * Has the device show @table, whatever was there. One that shows
  * more is as good only for who has it open, since it has grown meanwhile: lvm maps all extents, and in the last one may stand what others have deleted.
  */
 static int settle(const struct dm_place *at, const struct device *d, const char *uuid, const dm_table *table, struct err *ret_err)
@@ -206,9 +228,13 @@ static int settle(const struct dm_place *at, const struct device *d, const char 
 	bool grows = ours && dm_table_begins_with(table, &d->table), shrinks = ours && dm_table_begins_with(&d->table, table);
 	int r;
 
+	if (d->lent && (shrinks || !grows || d->info.suspended))
+		return shrinks ? 0 : busy(d, ret_err);
+	if (!d->lent)
+		unlink(lent_mark(d).path);
 	if (!d->info.exists)
 		return create(d, uuid, table, ret_err);
-	if (d->info.open_count && access(at->link, F_OK) < 0)
+	if (is_hosts_own(at, d))
 		return busy(d, ret_err);
 	if (shrinks && (grows || d->info.open_count))
 		return d->info.suspended ? resume(d, ret_err) : 0;
@@ -230,7 +256,7 @@ static int map(const struct dm_place *at, struct device *d, const char *uuid, co
 		r = look(d, ret_err);
 	if (r < 0)
 		return r;
-	if (!d->info.exists || d->info.suspended || d->info.read_only || d->odd || !dm_table_begins_with(&d->table, table))
+	if (!d->info.exists || (d->info.suspended && !d->lent) || d->info.read_only || d->odd || !dm_table_begins_with(&d->table, table))
 		return err_set(ret_err, -EIO, "%s: the kernel shows something else than what was asked for", d->name);
 	return make_link(at, d, ret_err);
 }
@@ -308,10 +334,12 @@ int dm_unmap(const struct dm_place *at, bool cut, struct err *ret_err)
 
 	if (r == 0)
 		r = look(&d, ret_err);
-	if (r == 0 && d.info.exists)
+	if (r == 0 && d.info.exists && !(cut && (d.lent || is_hosts_own(at, &d))))
 		r = unmap(&d, cut, ret_err);
 	if (r == 0 && unlink(at->link) < 0 && errno != ENOENT)
 		r = err_set(ret_err, -errno, "%s: cannot be removed: %s", at->link, strerror(errno));
+	if (r == 0)
+		unlink(lent_mark(&d).path);
 	vec_free(&d.table);
 	return r;
 }

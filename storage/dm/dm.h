@@ -28,7 +28,8 @@ int dm_map(const struct dm_place *at, const char *uuid, const char *table, struc
 
 /*
  * Takes the link and the device away. One that is still open is refused with -EBUSY; with @cut no write of whoever has it open reaches the disks
- * any more when this returns 0, and it goes when they close it. Not there: done.
+ * any more when this returns 0, and it goes when they close it. Not there: done. One that the host itself has open, or that is lent
+ * (base/lent.h), is never cut.
  */
 int dm_unmap(const struct dm_place *at, bool cut, struct err *ret_err);
 

@@ -190,6 +190,8 @@ def test_what_the_host_has_open_is_no_guests(machines: list[Machine]) -> None:
     pid = n1.start("exec 7</dev/vg0/mine; echo >/run/mine; sleep 1000")
     n1.sh("while [ ! -e /run/mine ]; do sleep 0.1; done")
     assert "still open" in refused(n1, f"map mine {next(epochs)}")
+    order(n1, f"unmap mine {next(epochs)}")     # as after every start that fails
+    assert " linear " in n1.sh("dmsetup table vg0-mine")
     n1.sh(f"pkill -9 -P {pid}; kill -9 {pid}; true")
     order(n1, f"map mine {next(epochs)}")
     # lvm maps whole extents, and what stands behind the volume's end may be others'.
