@@ -6,13 +6,18 @@
 
 #include "policy/model.h"
 
-#define OFFER_XEN "hypervisor:xen" /* in offers and wants; without it both mean QEMU */
+#define OFFER_XEN       "hypervisor:xen" /* in offers and wants; without it both mean QEMU */
+/* Before a name: a domain that another tool runs on the node, and one that a start may take over. */
+#define OFFER_STRAY     "stray:"
+#define OFFER_ADOPTABLE "adoptable:"
 
 /* Adds the first MODEL_OFFERS_MAX of the @words, which spaces keep apart, to the sorted list. */
 void offer_add(offers *list, const char *words);
-/* Removes the first word that begins with @prefix, if there is one. */
+/* Removes the words that begin with @prefix. */
 void offer_remove(offers *list, const char *prefix);
 bool offer_has(const offers *list, const char *word);
+/* Whether it has @prefix with @name behind it, as far as a word holds that. */
+bool offer_names(const offers *list, const char *prefix, const char *name);
 bool offer_equal(const offers *a, const offers *b);
 /* What follows @prefix in the first word that has it; "": there is none. */
 const char *offer_value(const offers *list, const char *prefix);

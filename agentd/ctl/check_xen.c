@@ -2,6 +2,8 @@
  * What on a Xen host could run a guest a second time, or take its memory. */
 #include "check_priv.h"
 
+#include "policy/offer.h"
+
 #include <string.h>
 
 static void check_own_starts(const struct check_facts *f, findings *ret)
@@ -17,6 +19,32 @@ static void check_own_starts(const struct check_facts *f, findings *ret)
 		if (model_guest(f->model, name))
 			finding_add(ret, &advice, "this node", "xendomains has a file for guest %s",
 				    name);
+}
+
+static void check_strays(const struct model *m, const struct node *n, findings *ret)
+{
+	static const struct advice twice = {
+		SEVERITY_ERROR,
+		"Domus does not start that guest, and cannot keep it from running twice",
+		"on that node run domus guest adopt, or stop the domain with xl shutdown"
+	};
+	static const struct advice alone = {
+		SEVERITY_NOTE, "Domus neither restarts nor migrates it, and a fence ends it",
+		"on that node run domus guest adopt"
+	};
+	const struct offered *o;
+
+	vec_each(o, &n->offers) {
+		const char *name = o->word + strlen(OFFER_STRAY);
+
+		if (strncmp(o->word, OFFER_STRAY, strlen(OFFER_STRAY)) != 0)
+			continue;
+		if (model_guest(m, name))
+			finding_add(ret, &twice, n->name, "guest %s runs here outside Domus", name);
+		else
+			finding_add(ret, &alone, n->name, "domain %s was not started by Domus",
+				    name);
+	}
 }
 
 void check_xen(const struct check_facts *f, findings *ret)
@@ -35,7 +63,11 @@ void check_xen(const struct check_facts *f, findings *ret)
 		SEVERITY_WARNING, "guests run under QEMU in dom0, ten times slower",
 		"install domus-xen, stop this node's guests, and restart the agent"
 	};
+	struct map_iter it = { 0 };
+	const struct node *n;
 
+	while ((n = map_next(f->model->nodes, &it)))
+		check_strays(f->model, n, ret);
 	if (!f->host.dom0)
 		return;
 	if (!f->host.xen) {

@@ -6,6 +6,7 @@
 #include "guest_states.h"
 #include "policy/device.h"
 #include "policy/guard.h"
+#include "policy/offer.h"
 #include "policy/timing.h"
 
 #define RETRY_MAX_US (30 * US_PER_S)
@@ -159,6 +160,8 @@ void fence_life_over(struct model *m, struct node *n, enum proof_kind kind, cons
 {
 	if (kind == PROOF_FENCED)
 		watchdog_node_fenced(m, n);
+	if (kind != PROOF_EXPIRED) /* the guard stops no other tool's domains */
+		offer_remove(&n->offers, OFFER_STRAY);
 	n->proof = (struct proof){ .kind = kind,
 				   .incarnation = n->incarnation,
 				   .term = n->last_term,

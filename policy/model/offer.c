@@ -27,6 +27,16 @@ bool offer_has(const offers *list, const char *word)
 	return i < list->n && !strcmp(list->v[i].word, word);
 }
 
+bool offer_names(const offers *list, const char *prefix, const char *name)
+{
+	struct offered cut = { "" };
+	size_t len = strlen(prefix);
+
+	memcpy(cut.word, prefix, len);
+	memcpy(cut.word + len, name, strnlen(name, sizeof(cut.word) - 1 - len));
+	return offer_has(list, cut.word);
+}
+
 void offer_add(offers *list, const char *words)
 {
 	for (size_t len; *words && list->n < MODEL_OFFERS_MAX; words += len + (words[len] == ' ')) {
@@ -48,7 +58,7 @@ void offer_remove(offers *list, const char *prefix)
 {
 	size_t i = position(list, prefix);
 
-	if (i < list->n && !strncmp(list->v[i].word, prefix, strlen(prefix)))
+	while (i < list->n && !strncmp(list->v[i].word, prefix, strlen(prefix)))
 		vec_remove(list, i);
 }
 

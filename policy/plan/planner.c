@@ -2,6 +2,7 @@
  * The planner's index: made of a model, and kept in step with it. */
 #include "planner_priv.h"
 
+#include "policy/offer.h"
 #include "policy/apply/node_states.h"
 #include "policy/lookup.h"
 #include "policy/sites.h"
@@ -162,12 +163,16 @@ struct planner_guest *planner_find(struct planner *p, const char *guest)
 
 /* ---- all of it ---- */
 
-static void read_pools(struct planner *p)
+/* What is rare is looked for once, and not with each verdict. */
+static void read_exceptions(struct planner *p)
 {
-	struct map_iter it = { 0 };
+	struct map_iter it = { 0 }, nodes = { 0 };
 	const struct pool *pool;
+	const struct node *n;
 
-	p->scattered = false;
+	p->scattered = p->has_strays = false;
+	while ((n = map_next(p->m->nodes, &nodes)))
+		p->has_strays |= *offer_value(&n->offers, OFFER_STRAY) != '\0';
 	while ((pool = map_next(p->m->pools, &it)))
 		p->scattered |= pool->holders.first || sites_differ(p->m, pool);
 }
@@ -180,7 +185,7 @@ static void read_model(struct planner *p)
 
 	while ((n = map_next(p->m->nodes, &nodes)))
 		vec_push(&p->nodes, (struct planner_node){ .id = n->id, .record = n });
-	read_pools(p);
+	read_exceptions(p);
 	room_rules_of(p->source, &p->overcommits);
 	p->resources = map_new(NULL);
 	planner_rules_read(p);
@@ -354,7 +359,7 @@ void planner_follow(struct planner *p, const struct model *m, int64_t now_us)
 	p->m = m;
 	p->source = m->rules;
 	p->now = now_us;
-	read_pools(p);
+	read_exceptions(p);
 	if (same && follow_nodes(p))
 		follow_guests(p);
 	else

@@ -167,6 +167,8 @@ static struct verdict tell(const struct planner *p, struct ask *a, uint32_t node
 			tell_site(p->m, planner_out_of_reach(p, a, node), node, out);
 		if (!strcmp(v.out, planner_lacks))
 			buf_str(out, SAY(" ", planner_lacking(p, a, node)));
+		if (v.out == planner_stray)
+			buf_str(out, SAY(" ", planner_stray_at(p, a, node)->name));
 	} else {
 		struct live_verdict live = planner_live(p, a, node);
 

@@ -7,6 +7,7 @@
 
 const char planner_lacks[] = "it lacks";
 const char planner_not_live[] = "cannot go there live";
+const char planner_stray[] = "it runs outside Domus on";
 
 /* A guest of a lost node starts anew, also where that loss is only supposed. */
 static bool boots(const struct planner *p, const struct guest *g)
@@ -52,6 +53,22 @@ const char *planner_lacking(const struct planner *p, const struct ask *a, uint32
 			if (!offer_has(there, want->word) &&
 			    !does_without(p, a->who[i]->record, want->word))
 				return want->word;
+	return NULL;
+}
+
+const struct node *planner_stray_at(const struct planner *p, const struct ask *a, uint32_t node)
+{
+	for (size_t i = 0; p->has_strays && i < a->n; i++) {
+		const struct guest *g = a->who[i]->record;
+
+		for (uint32_t k = 0; k < p->nodes.n && (!g->owner.node || boots(p, g)); k++) {
+			const struct node *n = p->nodes.v[k].record;
+
+			if (offer_names(&n->offers, OFFER_STRAY, g->name) &&
+			    !(k == node && offer_names(&n->offers, OFFER_ADOPTABLE, g->name)))
+				return n;
+		}
+	}
 	return NULL;
 }
 

@@ -293,6 +293,8 @@ void planner_judge(const struct planner *p, struct ask *a, uint32_t node, struct
 		v->out = "it is there already";
 	else if (n->closed)
 		*v = (struct verdict){ .out = n->closed, .line = n->closed_line, .terms = v->terms };
+	else if (planner_stray_at(p, a, node))
+		v->out = planner_stray;
 	else if (planner_out_of_reach(p, a, node))
 		v->out = planner_no_disk;
 	else if (planner_lacking(p, a, node))

@@ -111,6 +111,7 @@ struct planner {
 	uint64_t index;			/* of @m, when this was in step with it; planner_follow */
 	int64_t now;
 	bool scattered;			/* some pool is not the same on all nodes */
+	bool has_strays;		/* some node offers one (offer.h) */
 	bool always_live;		/* planner_check_live */
 	VEC(struct planner_node) nodes;
 	struct map *guests;		/* name -> struct planner_guest */
@@ -208,7 +209,7 @@ struct room {
 	uint64_t overhead;	/* of @needed, what QEMU takes */
 };
 
-extern const char planner_no_room[], planner_no_disk[], planner_lacks[], planner_not_live[];	/* struct verdict.out where that is why */
+extern const char planner_no_room[], planner_no_disk[], planner_lacks[], planner_not_live[], planner_stray[];	/* struct verdict.out where that is why */
 /* A volume of one of the guests that @node does not reach, or NULL. */
 const struct volume *planner_out_of_reach(const struct planner *p, const struct ask *a, uint32_t node);
 static inline bool planner_is_shunned(const struct verdict *v)	/* out, or a migration there has failed lately */
@@ -230,6 +231,8 @@ const char *planner_astray(struct planner *p, struct planner_guest *g, uint32_t 
 
 /* Something that one of the guests wants (offer.h) and @node lacks, or NULL. */
 const char *planner_lacking(const struct planner *p, const struct ask *a, uint32_t node);
+/* A node on which another tool runs one of those that would start, unless @node may take it over; or NULL. */
+const struct node *planner_stray_at(const struct planner *p, const struct ask *a, uint32_t node);
 /* The first fault that live_check finds with those of them that do not boot. */
 struct live_verdict planner_live(const struct planner *p, const struct ask *a, uint32_t node);
 
