@@ -5,6 +5,7 @@
  *
  * STEM begins the names of the sockets of the guest's process, and is "" for a stopped guest. ORDER is JSON, made by agentd/exec.
  * The keeper prints its result and ends with 0, or prints why it failed. When the pipe KEEPER_LINE closes, it clears up and ends.
+ * With "if_unreadable" the disks are snapshots that may break; then that text is the reason.
  * The order {"sweep":true} only clears up after a keeper that was killed, and ends with 1. */
 #ifndef DOMUS_HYPERVISOR_BACKUP_WORKER_H
 #define DOMUS_HYPERVISOR_BACKUP_WORKER_H

@@ -107,6 +107,8 @@ struct driver_events {
 	void (*adopted)(void *ctx);
 	/* adopt() cannot say what runs here, and tries again: until adopted() nothing is known. */
 	void (*cannot_adopt)(void *ctx, const char *why);
+	/* offers() or others_mib() would say something else now. May be NULL. */
+	void (*host_changed)(void *ctx);
 };
 
 /* Called exactly once per call that returned 0, from the loop. @err->code is 0 on success. */
@@ -208,6 +210,8 @@ struct driver_ops {
 		      struct err *ret_err);
 	/* Appends what guests can have on this node, as words with spaces between (offers.h). False: that is not known yet. May be NULL. */
 	bool (*offers)(void *drv, struct buf *out);
+	/* The memory for guests that the machines of other tools hold. False: that is not known yet. May be NULL. */
+	bool (*others_mib)(void *drv, uint64_t *ret);
 
 	/* The disk, by its slot, is larger now: the guest sees it. */
 	int (*resize)(void *drv, struct domain *d, unsigned disk, uint64_t bytes, driver_done_fn *done, void *ctx, struct err *ret_err);

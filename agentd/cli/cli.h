@@ -164,6 +164,9 @@ struct cli_noun {
 
 /* Becomes the program @name, which lies beside this one or in ../sbin. Returns only if that fails. */
 void cli_exec_helper(const char *name, char **argv);
+/* For what is done without the agent: its run directory, and the program domus-xen. */
+const char *cli_run_dir(void);
+const char *cli_xen_program(void);
 /* Becomes domus-setup; @argv begins with the noun. Returns an exit code only if that fails. */
 int cli_setup_exec(struct cli *cli, char **argv);
 /* Runs domus-setup with up to six @words, which end with NULL, and waits. Its exit code; it has told any error. */

@@ -289,6 +289,10 @@ status is that of the first failure. With *--json* the result is a list of {name
 	_FILE_ may also be "-" for standard input, an xl.cfg or xm file, libvirt domain XML, a Proxmox .conf, a .vmx, an .ovf or an .ova; see *domus-formats*(7) for these and their options.
 	*--dry-run* only prints the definition, and needs no agent. With *--origin*, a new guest counts as an instance of that template.
 
+*guest adopt* _DOMAIN_ [*--dry-run*] [*--force*]
+	Define a guest for a domain that *xl* has started on this host, and take it over while it runs. Its disks must be logical volumes in a pool; see *domus-xen*(7).
+	*--dry-run* only prints the definition. *--force* is that of *start*.
+
 *guest export* _GUEST_ [*--format* json|xl|libvirt|proxmox|vmx|ovf]
 	Print the definition for the guest's next start, and name each key that the format cannot express.
 

@@ -323,8 +323,13 @@ static void report_facts(struct engine *e)
 {
 	const struct node *n = model_node(state_model(e->state), e->node);
 	struct command c = { .kind = CMD_REPORT_FACTS, .node = e->node, .memory_mib = e->conf.memory_mib, .cpus = e->conf.cpus };
+	const struct driver *driver = &e->parts.driver;
+	uint64_t others_mib = 0;
 	struct err err;
 
+	if (driver->ops && driver->ops->others_mib && !driver->ops->others_mib(driver->drv, &others_mib) && !e->not_adopted[0])
+		return;
+	c.memory_mib -= others_mib < c.memory_mib ? others_mib : c.memory_mib;
 	STRCPY(c.detail, e->conf.version ? e->conf.version : "");
 	if (e->not_adopted[0])		/* and it would start none */
 		c.memory_mib = 0;
@@ -600,8 +605,14 @@ static void on_cannot_adopt(void *ctx, const char *why)
 	exec_moved(e);
 }
 
+static void on_host_changed(void *ctx)
+{
+	exec_offers_changed(((struct engine *)ctx)->exec);
+	exec_moved(ctx);
+}
+
 const struct driver_events engine_driver_events = { .event = on_domain, .found = on_found, .adopted = on_adopted,
-						    .cannot_adopt = on_cannot_adopt };
+						    .cannot_adopt = on_cannot_adopt, .host_changed = on_host_changed };
 
 static void exec_report(void *ctx, const struct command *c)
 {

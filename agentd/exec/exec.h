@@ -93,6 +93,7 @@ bool exec_may_thaw(const struct exec *x);
 void exec_domain_event(struct exec *x, struct domain *d, enum domain_event event, const char *why);
 void exec_domain_found(struct exec *x, struct domain *d);
 void exec_domains_adopted(struct exec *x);
+void exec_offers_changed(struct exec *x);	/* the next exec_sync reports them */
 
 /* As driver_ops.visit; -EINVAL if the guest has no process on this node. */
 int exec_visit(struct exec *x, const char *guest, const struct visit *visit, struct err *ret_err);

@@ -41,3 +41,8 @@ void offers_watch(struct exec *x)
 	env_cancel(&x->conf.env, &x->offers_timer);
 	look(x);
 }
+
+void exec_offers_changed(struct exec *x)
+{
+	env_cancel(&x->conf.env, &x->offers_timer);
+}

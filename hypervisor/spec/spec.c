@@ -156,6 +156,16 @@ uint32_t spec_vcpus_max(const struct guest_spec *spec)
 	return spec->vcpus_max ?: spec->vcpus;
 }
 
+void spec_cloud_serial(const struct guest_spec *spec, struct buf *out)
+{
+	char uuid[ID_TEXT_SIZE];
+
+	buf_str(out, "ds=nocloud;i=");
+	buf_str(out, id_text(&spec->uuid, uuid));
+	buf_str(out, ";h=");
+	buf_str(out, spec->hostname[0] ? spec->hostname : spec->name);
+}
+
 #define OWN_LIST(list) \
 	((list).cap = (list).n, \
 	 (list).v = (list).n ? mem_dup((list).v, (list).n * sizeof(*(list).v)) : NULL)

@@ -156,6 +156,8 @@ bool spec_is_pc(const struct guest_spec *spec);
 /* The limits, with their defaults. */
 uint32_t spec_memory_max(const struct guest_spec *spec);
 uint32_t spec_vcpus_max(const struct guest_spec *spec);
+/* Appends the SMBIOS serial number that tells cloud-init the guest's uuid and hostname. */
+void spec_cloud_serial(const struct guest_spec *spec, struct buf *out);
 
 /* Whether a definition of level 4 has a key of this name at its top. No fact can have such a name. */
 bool spec_has_key(const char *name);

@@ -40,6 +40,8 @@ const char *spec_xen_vdev(const struct guest_spec *spec, const struct spec_disk 
 
 	if (drive->vdev[0])
 		return memcpy(ret, drive->vdev, SPEC_VDEV_MAX);
+	if (drive->readonly && 'a' + slot <= LAST_IDE && spec_xen_type(spec) == SPEC_HVM)
+		slot += 'z' - LAST_IDE; /* an IDE disk cannot be read-only */
 	snprintf(ret, SPEC_VDEV_MAX, "xvd%c",
 		 ide ? LAST_IDE - (slot - SPEC_SLOT_CDROM) : 'a' + slot);
 	return ret;
@@ -56,7 +58,7 @@ bool spec_xen_takes(const struct spec_key *keys, const char *name, bool hvm)
 		  "@(balloon|boot|cdroms|cmdline|cpu_weight|description|disks|hypervisor|initrd|"
 		  "kernel|memory_*|name|nics|on_crash|on_poweroff|on_reboot|os|ports|resources|"
 		  "restart_*|stop_timeout_s|tsc_mode|type|uuid|vcpus|vcpus_max|vnc)",
-		  "@(clock|tablet)" },
+		  "@(clock|cloud_init|hostname|tablet)" },
 		{ spec_disk_keys, "@(address|discard|pool|port|readonly|slot|vdev|volume)", "" },
 		{ spec_nic_keys, "@(address|bridge|mac|port|slot|vlan)", "model" },
 	};
@@ -108,6 +110,12 @@ static int check_vdevs(const struct guest_spec *s, struct err *ret_err)
 			    spec_xen_vdev(s, drive, names[i]), FNM_EXTMATCH))
 			return err_set(ret_err, -EINVAL,
 				       "\"vdev\" must be a name such as xvda, xvda1 or hda");
+		if (drive->readonly && drive->at.slot < SPEC_SLOT_CDROM &&
+		    spec_xen_type(s) == SPEC_HVM &&
+		    !fnmatch("@(xvd|hd)[a-d]", names[i], FNM_EXTMATCH))
+			return err_set(
+				ret_err, -EINVAL,
+				"a read-only disk of an HVM guest needs a \"vdev\" from xvde on");
 		for (size_t k = 0; k < i; k++)
 			if (overlap(names[k], names[i]))
 				return err_set(ret_err, -EINVAL,

@@ -87,6 +87,21 @@ int xen_ask_host(const char *program, const char *run_dir, struct xen_host *ret,
 	return 0;
 }
 
+int xen_by_hand_describe(const char *program, const char *run_dir, const char *name, bool lends,
+			 struct buf *ret, struct err *ret_err)
+{
+	_cleanup_(buf_free) struct buf out = { 0 };
+	const char *argv[] = { program, lends ? "lend" : "describe", run_dir, name, NULL };
+	int r = run(argv, ASK_S, &out, ret_err);
+	json_auto_t *json = json_loads(buf_cstr(&out), 0, NULL);
+
+	if (r == 0 && !*jsonr_str(json, "cfg"))
+		r = err_set(ret_err, -(int)jsonr_u64(json, "errno") ?: -EIO, "%s",
+			    json ? jsonr_str(json, "error") : XEN_PROGRAM " gave no answer");
+	buf_str(ret, jsonr_str(json, "cfg"));
+	return r;
+}
+
 /* 1: it is the one, and has not gone. */
 static int is_living(const struct xen_files *f, const char *name, struct guest_process *ret,
 		     struct err *ret_err)

@@ -97,6 +97,8 @@ static void advance_in(struct domain *d, int64_t us)
 
 void domain_work(struct domain *d, struct work work)
 {
+	if (work.verb == XEN_REBOOT && d->keeper)
+		xen_keep_stop(d->keeper); /* its valves go */
 	d->work = work;
 	advance_in(d, 0);
 }
@@ -136,7 +138,7 @@ static void gone(struct domain *d)
 	console_free(TAKE_PTR(d->console));
 	unlink(d->info.vnc);
 	if (d->keeper)
-		keeper_finish(d->keeper, &err, "");
+		keeper_lose_domain(d->keeper, &err);
 	if (d->step == STEP_CREATE || d->step == STEP_PREPARE_IN)
 		domain_done(d, &err);
 	domain_tell(d, DOMAIN_EV_GONE, d->end_reason);
@@ -171,7 +173,7 @@ static const char *why_doomed(const struct domain *d, const struct xen_status *s
 
 static bool reboots_in_place(const struct domain *d, const struct xen_status *s)
 {
-	return s->rebooted && d->record.spec->on_reboot == SPEC_AFTER_RESTART;
+	return s->rebooted && !s->borrowed && d->record.spec->on_reboot == SPEC_AFTER_RESTART;
 }
 
 static void take_state(struct domain *d, const struct xen_status *s)

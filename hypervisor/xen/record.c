@@ -5,6 +5,7 @@
 #include "base/jsonr.h"
 #include "hypervisor/slice.h"
 
+#include <fcntl.h>
 #include <glob.h>
 #include <jansson.h>
 #include <stdio.h>
@@ -17,6 +18,14 @@ static const char *const phases[XEN_PHASE_MAX] = {
 	[XEN_SENT] = "sent",           [XEN_ENDING] = "ending", [XEN_GONE] = "gone",
 };
 
+struct xen_files xen_files_at(const char *dir, const struct id *uuid)
+{
+	struct xen_files f = { .uuid = *uuid };
+
+	STRCPY(f.dir, dir);
+	return f;
+}
+
 struct xen_path xen_file(const struct xen_files *f, const char *suffix)
 {
 	char uuid[ID_TEXT_SIZE];
@@ -24,6 +33,21 @@ struct xen_path xen_file(const struct xen_files *f, const char *suffix)
 
 	snprintf(path.text, sizeof(path.text), "%s/%s.%s", f->dir, id_text(&f->uuid, uuid), suffix);
 	return path;
+}
+
+bool xen_file_exists(const struct xen_files *f, const char *suffix)
+{
+	return access(xen_file(f, suffix).text, F_OK) == 0;
+}
+
+int xen_file_touch(const struct xen_files *f, const char *suffix, struct err *ret_err)
+{
+	int fd = open(xen_file(f, suffix).text, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
+
+	if (fd < 0)
+		return err_set(ret_err, -EIO, "cannot write to %s: %s", f->dir, strerror(errno));
+	close(fd);
+	return 0;
 }
 
 /* The record goes before the phase, so that no record is left that seems untouched. */
@@ -186,8 +210,9 @@ void xen_record_clear(struct xen_record *r)
 int xen_life_write(const struct xen_files *f, const struct xen_life *life, struct err *ret_err)
 {
 	return replace(xen_file(f, XEN_PHASE).text,
-		       json_pack("{s:s, s:b, s:I}", "phase", phases[life->phase], "ran", life->ran,
-				 "born_us", (json_int_t)life->born.us),
+		       json_pack("{s:s, s:b, s:b, s:I}", "phase", phases[life->phase], "ran",
+				 life->ran, "borrowed", life->borrowed, "born_us",
+				 (json_int_t)life->born.us),
 		       ret_err);
 }
 
@@ -201,6 +226,7 @@ int xen_life_read(const struct xen_files *f, struct xen_life *ret, struct err *r
 		return 0;
 	json = json_load_file(path.text, 0, NULL);
 	ret->ran = json_is_true(json_object_get(json, "ran"));
+	ret->borrowed = json_is_true(json_object_get(json, "borrowed"));
 	ret->born.us = (int64_t)jsonr_u64(json, "born_us");
 	for (ret->phase = 0; ret->phase < XEN_PHASE_MAX; ret->phase++)
 		if (!strcmp(phases[ret->phase], jsonr_str(json, "phase")))

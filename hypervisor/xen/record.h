@@ -5,7 +5,8 @@
  *	UUID.phase   how far domus-xen has come
  *	UUID.frozen  it should run, and may stand: only cont takes this away (slice.h)
  *	UUID.lock    held by each domus-xen that changes the domain
- *	UUID.log     libxl's messages */
+ *	UUID.log     libxl's messages
+ *	UUID.lent    the next start may take over the domain that xl has started */
 #ifndef DOMUS_XEN_RECORD_H
 #define DOMUS_XEN_RECORD_H
 
@@ -17,6 +18,7 @@
 
 #define XEN_PHASE  "phase"
 #define XEN_LOCK   "lock"
+#define XEN_LENT   "lent"
 #define XEN_LOG    "log"
 #define XEN_SCREEN "vnc" /* a socket, in RUN_DIR/consoles */
 
@@ -28,11 +30,16 @@ struct xen_files {
 	struct id uuid;
 };
 
+struct xen_files xen_files_at(const char *dir, const struct id *uuid);
+
 struct xen_path {
 	char text[PATH_MAX];
 };
 struct xen_path xen_file(const struct xen_files *f, const char *suffix);
-/* Removes them all. */
+bool xen_file_exists(const struct xen_files *f, const char *suffix);
+/* Makes an empty one. */
+int xen_file_touch(const struct xen_files *f, const char *suffix, struct err *ret_err);
+/* Removes them all, but for XEN_LENT. */
 void xen_files_remove(const struct xen_files *f);
 
 typedef VEC(struct id) xen_ids;
@@ -76,6 +83,7 @@ enum xen_phase {
 struct xen_life {
 	enum xen_phase phase;
 	bool ran;
+	bool borrowed;    /* xl has made the domain */
 	struct mono born; /* of the present domain */
 };
 

@@ -12,6 +12,7 @@ static const char *const xen_verb_names[XEN_VERB_MAX] = {
 	[XEN_SHUTDOWN] = "shutdown", [XEN_REBOOT] = "reboot",   [XEN_END] = "end",
 	[XEN_SEND] = "send",         [XEN_RECEIVE] = "receive", [XEN_SAVE] = "save",
 	[XEN_LOAD] = "load",         [XEN_CHANGE] = "change",   [XEN_RESIZE] = "resize",
+	[XEN_BACKUP] = "backup",
 };
 TABLE_DEFINE(xen_verb, enum xen_verb, XEN_VERB_MAX);
 
@@ -39,6 +40,7 @@ void xen_status_out(const struct xen_status *s, struct buf *out)
 	put_number(json, "gone", s->gone);
 	put_number(json, "ran", s->ran);
 	put_number(json, "rebooted", s->rebooted);
+	put_number(json, "borrowed", s->borrowed);
 	put_text(json, "why", s->why);
 	put_text(json, "sign", s->sign);
 	put_text(json, "console", s->console);
@@ -65,6 +67,7 @@ bool xen_status_in(const char *line, struct xen_status *ret)
 		.gone = jsonr_u64(json, "gone"),
 		.ran = jsonr_u64(json, "ran"),
 		.rebooted = jsonr_u64(json, "rebooted"),
+		.borrowed = jsonr_u64(json, "borrowed"),
 		.bytes = jsonr_u64(json, "bytes"),
 		.downtime_ms = (uint32_t)jsonr_u64(json, "downtime_ms"),
 		.total_ms = (uint32_t)jsonr_u64(json, "total_ms"),

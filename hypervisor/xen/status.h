@@ -8,8 +8,13 @@
  * moment; `look` tells then what has become of the domain. It dies with its parent.
  *
  *	domus-xen host RUN_DIR    prints {memory_mib, cpus, offers, nested, dom0_fixed}
- *	domus-xen watch RUN_DIR   prints {UUID: SIGN, ...} when that changes, and every 2 s
- *	domus-xen hold RUN_DIR    see hypervisor/xen_names.h */
+ *	domus-xen watch RUN_DIR   prints {UUID: SIGN, ..., strays, strays_mib} when a sign changes, and every 2 s
+ *	domus-xen hold RUN_DIR    see hypervisor/xen_names.h
+ *
+ * These are for a domain of xl, and print {cfg} or {error}; see xen.h:
+ *
+ *	domus-xen describe RUN_DIR NAME
+ *	domus-xen lend RUN_DIR NAME */
 #ifndef DOMUS_XEN_STATUS_H
 #define DOMUS_XEN_STATUS_H
 
@@ -34,6 +39,7 @@ enum xen_verb {
 	XEN_LOAD,    /* likewise */
 	XEN_CHANGE,  /* the new record */
 	XEN_RESIZE,  /* {slot, bytes} */
+	XEN_BACKUP, /* a keeper's order with {keeper: PROGRAM}; it speaks and ends as that keeper */
 	XEN_VERB_MAX,
 	XEN_VERB_INVALID = -1
 };
@@ -45,6 +51,7 @@ struct xen_status {
 	enum domain_state state; /* INVALID: not known, as in a report of progress */
 	bool gone;               /* with ENDING: no domain, no valve, no write under way */
 	bool ran, rebooted;
+	bool borrowed;           /* xl has made the domain, which cannot reboot in place */
 	char why[96];            /* of a state that nobody has asked for */
 	char sign[XEN_SIGN_MAX]; /* changes whenever Xen shows something else; "": no domain */
 	char console[64];        /* its pty; "": not known to this verb */

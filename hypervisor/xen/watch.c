@@ -19,6 +19,20 @@ static void compare(struct xen *x, const json_t *signs)
 	}
 }
 
+static void take_strays(struct xen *x, const json_t *line)
+{
+	const char *strays = json_string_value(json_object_get(line, "strays"));
+	uint64_t mib = jsonr_u64(line, "strays_mib");
+
+	if (!strays || (x->strays && !strcmp(strays, x->strays) && mib == x->strays_mib))
+		return;
+	free(x->strays);
+	x->strays = mem_strdup(strays);
+	x->strays_mib = mib;
+	if (x->events->host_changed)
+		x->events->host_changed(x->ctx);
+}
+
 static void said(void *ctx, const char *text, size_t len)
 {
 	struct xen *x = ctx;
@@ -29,6 +43,7 @@ static void said(void *ctx, const char *text, size_t len)
 		json_auto_t *signs = json_loads(line, 0, NULL);
 
 		compare(x, signs);
+		take_strays(x, signs);
 	}
 }
 
@@ -85,12 +100,11 @@ void xen_adoption_goes_on(struct xen *x, const struct err *err)
 static int take_record(struct xen *x, const struct id *uuid, struct err *ret_err)
 {
 	_cleanup_(xen_record_clear) struct xen_record record = { 0 };
-	struct xen_files f = { .uuid = *uuid };
+	struct xen_files f = xen_files_at(x->guests_dir, uuid);
 	int r;
 
 	if (domain_find(x, uuid))
 		return 0;
-	STRCPY(f.dir, x->guests_dir);
 	r = xen_record_read(&f, &record, ret_err);
 	if (r == 0)
 		domain_wake(domain_new(x, uuid, &record));

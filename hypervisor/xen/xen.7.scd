@@ -20,17 +20,20 @@ The agent chooses its driver when it starts. It stays with QEMU while guests of 
 
 Debian's service _xendomains_ saves all domains at shutdown and restores them at boot, so it could run a guest a second time. *setup* turns that off in _/etc/default/xendomains_. *domus check* reports it, and also a guest's file in _/etc/xen/auto_.
 
-A node offers the memory that Xen has free when the agent starts, with that of its own guests. Domains that *xl* has started count as used then, and Domus never touches them. A guest does not start on a node where another domain has its uuid or name.
-
 # GUESTS
+
+If all nodes run Xen, new guests get it. In a mixed cluster, give *--hypervisor xen* to *guest define*, and *hypervisor=xen* to *guest install*.
+
+A guest of *xl* that may be stopped:
 
 ```
 xl shutdown -w web1
+domus pool create default --lvm vg0
 domus guest define /etc/xen/web1.cfg --adopt --hypervisor xen
 domus guest start web1
 ```
 
-Remove the guest's link in _/etc/xen/auto_. The definition keeps the type and the names of the disks. A file of VMware, Proxmox or KVM gives an HVM guest. If all nodes run Xen, new guests get it without *--hypervisor*.
+Remove the guest's link in _/etc/xen/auto_. The definition keeps the type and the names of the disks. A kernel from the host must be on each node, under the same path. A file of VMware, Proxmox or KVM gives an HVM guest, and so does *guest install*.
 
 These keys of *domus-guest*(5) are for Xen:
 
@@ -46,7 +49,19 @@ These keys of *domus-guest*(5) are for Xen:
 *tsc_mode*
 	*default*, *native* or *emulated*; see *xen-tscmode*(7).
 
-A reboot creates a new domain, which runs only while its node has quorum.
+A reboot creates a new domain, which runs only while its node has quorum. A read-only disk of an HVM guest cannot be IDE, so disk0 to disk3 become xvdw to xvdz then, and need Xen's driver in the guest.
+
+# DOMAINS OF OTHER TOOLS
+
+Domus leaves a domain alone that it has not started. Its memory does not count for guests, and *domus check* names it. While it exists, a guest with the same name starts on no node. If its host is lost, that holds until the host is fenced, confirmed off, or back.
+
+*domus guest adopt* _DOMAIN_, run on its host, takes over a domain of *xl* without a reboot. It defines the guest from Xen's own configuration, adopts its volumes, and ends the *xl* process that would restart it. If that fails, the domain keeps running under *xl*, and the command can be run again.
+
+- Each disk must be a linear logical volume in a pool. Otherwise the command prints how to stop, define and start the guest.
+- The domain must have no devices of the host, frame buffer or 9pfs, and no medium in a CD drive.
+- libvirt's domains are refused. Remove a Pacemaker resource for the domain first, without stopping it.
+
+Until its next reboot or migration, an adopted guest cannot be backed up while it runs, and *guest reset* is refused. An adopted HVM guest must reboot before it can migrate or be saved; until then it keeps the VNC port that *xl* gave it.
 
 # WHAT EACH HYPERVISOR CAN DO
 
@@ -70,7 +85,7 @@ A reboot creates a new domain, which runs only while its node has quorum.
 :  yes; a paused guest runs for a moment
 |  Backups and snapshots
 :  yes
-:  of stopped guests
+:  full backups; snapshots of stopped guests
 |  Raw files, LVM, DRBD
 :  yes
 :  yes
@@ -80,13 +95,13 @@ A reboot creates a new domain, which runs only while its node has quorum.
 |  Console, *top*
 :  yes
 :  yes
-|  VNC
+|  VNC, cloud-init
 :  yes
 :  HVM
 |  Screenshots, *send-key*
 :  yes
 :  no
-|  UEFI, TPM, CPU models, cloud-init, guest agent, watchdog, limits of disks and NICs
+|  UEFI, TPM, CPU models, guest agent, watchdog, limits of disks and NICs
 :  yes
 :  no
 
@@ -98,13 +113,19 @@ Xen sends the whole memory, then what has changed in at most five passes, and st
 
 Debian's Xen cannot migrate PV guests. *migrate*, *plan* and *drain* say so; *node drain --stop* shuts such a guest down instead. Most Linux guests run unchanged with *type=pvh*.
 
+# BACKUPS
+
+A running guest is read from device-mapper snapshots of all its disks, taken at one moment. The backup is crash-consistent, and always full.
+
+The snapshots keep what the guest overwrites meanwhile in _/var/tmp_ of its node. They reserve the disks' size there, but at most a quarter of the free space. If the guest writes more, the backup fails and the guest goes on. During a backup the disks take no discards; a Linux guest that tries one stops using them until it reboots or migrates.
+
 # SAFETY
 
 Neither a pause nor Xen's destroy ends a guest's writes. So each disk reaches Xen through a device-mapper device, _domus-xen-UUID-SLOT_. Domus suspends it to wait for the last write: before a guest counts as stopped, before a migration ends, and when the guard (watchdog self-fencing) pauses the guests. A file lies on a loop device with direct I/O.
 
 The guard needs the board's watchdog, with its driver in dom0. _xen_wdt_ counts as softdog, since a hung Xen stops it. If a write does not end, the watchdog resets the host.
 
-If its storage fails or is full, a Xen guest gets I/O errors; it is not paused. Xen takes no locks on image files, so nothing protects a guest from a wrong *node confirm-off*. The device model of an HVM guest runs as root in dom0.
+If its storage fails or is full, a Xen guest gets I/O errors; it is not paused. Xen takes no locks on image files, so nothing protects a guest from a wrong *node confirm-off*. The device model of an HVM guest runs as root in dom0, and Domus does not notice if it dies.
 
 # FILES
 

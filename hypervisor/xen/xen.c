@@ -14,14 +14,13 @@ int xen_make(struct xen *x, const struct domain_args *args, enum step step, stru
 	     struct domain **ret, struct err *ret_err)
 {
 	_cleanup_(xen_record_clear) struct xen_record record = { 0 };
-	struct xen_files f = { .uuid = args->spec->uuid };
+	struct xen_files f = xen_files_at(x->guests_dir, &args->spec->uuid);
 	char uuid[ID_TEXT_SIZE];
 	int r = xen_record_of(args, &record, ret_err);
 
 	if (r < 0)
 		return r;
-	STRCPY(f.dir, x->guests_dir);
-	if (access(xen_file(&f, XEN_RECORD).text, F_OK) == 0 || domain_find(x, &f.uuid))
+	if (xen_file_exists(&f, XEN_RECORD) || domain_find(x, &f.uuid))
 		return err_set(ret_err, -EEXIST, "guest %s: has a domain on this node already",
 			       args->spec->name);
 	if (x->cgroup &&
@@ -164,7 +163,16 @@ static bool xen_offers(void *drv, struct buf *out)
 
 	buf_printf(out, "key:%s %s", x->key.shown, x->offers);
 	offers_bridges(out);
-	return true;
+	buf_str(out, x->strays ?: "");
+	return x->strays;
+}
+
+static bool xen_others_mib(void *drv, uint64_t *ret)
+{
+	const struct xen *x = drv;
+
+	*ret = x->strays_mib;
+	return x->strays;
 }
 
 static int xen_note(void *drv, struct domain *d, uint64_t note, struct err *ret_err)
@@ -241,6 +249,7 @@ static void xen_free(void *drv)
 	free(x->run_dir);
 	free(x->cgroup);
 	free(x->offers);
+	free(x->strays);
 	free(x);
 }
 
@@ -260,6 +269,7 @@ static const struct driver_ops xen_ops = {
 	.reset = xen_reset,
 	.change = xen_change,
 	.offers = xen_offers,
+	.others_mib = xen_others_mib,
 	.resize = xen_resize,
 	.snapshot = xen_snapshot,
 	.snapshot_stop = do_nothing,

@@ -10,7 +10,7 @@
 
 /* A plain value. */
 struct xen_host {
-	uint64_t memory_mib; /* for our guests, also those that run */
+	uint64_t memory_mib; /* for all domains but dom0 */
 	uint32_t cpus;
 	bool dom0_fixed; /* Xen was booted with dom0_mem */
 	char offers[8192];
@@ -45,5 +45,13 @@ int xen_by_hand_find(const char *run_dir, const char *name, struct guest_process
 		     struct err *ret_err);
 int xen_by_hand_end(const char *program, const char *run_dir, const struct guest_process *guest,
 		    unsigned grace_s, unsigned kill_s, struct err *ret_err);
+
+/*
+ * Appends an xl.cfg for the domain @name, which xl has started. -ESRCH: there is none; -EEXIST: it is
+ * ours; -ENOTSUP: it cannot be taken over. With @lends, the next start of a guest with that definition
+ * on this node takes it over. Blocks.
+ */
+int xen_by_hand_describe(const char *program, const char *run_dir, const char *name, bool lends,
+			 struct buf *ret, struct err *ret_err);
 
 #endif

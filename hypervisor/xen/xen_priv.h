@@ -39,6 +39,8 @@ struct xen {
 
 	struct child *watch;
 	struct buf watch_text;
+	char *strays; /* as offers; NULL until the watch has told */
+	uint64_t strays_mib;
 	struct env_timer *watch_timer, *adopt_timer;
 	bool adopting, complained;
 };
@@ -109,7 +111,7 @@ struct domain {
 	bool cancelled;
 	bool expects_memory; /* INCOMING, for a keeper */
 
-	struct keeper *keeper; /* saves or loads its memory */
+	struct keeper *keeper; /* moves its memory, or backs it up */
 	struct console *console;
 };
 
@@ -159,7 +161,7 @@ void migrate_close(struct domain *d);
 int xen_keep(void *drv, struct domain *d, const char *order, keeper_done_fn *done, void *ctx,
 	     struct keeper **ret, struct err *ret_err);
 void xen_keep_stop(struct keeper *k);
-void keeper_finish(struct keeper *k, const struct err *err, const char *result);
+void keeper_lose_domain(struct keeper *k, const struct err *why);
 void keeper_free(struct keeper *k);
 
 /* ---- console.c ---- */

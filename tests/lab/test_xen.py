@@ -3,6 +3,7 @@
 
 import json
 import os
+from uuid import uuid4
 
 import pytest
 
@@ -11,13 +12,16 @@ from clusterkit import refusal
 from labkit import Lab, wait_for
 
 XEN = ("n1", "n2")
+KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAI" + "A" * 43 + " test\n"
 
 
 @pytest.fixture(scope="module")
 def formed():
     lab = Lab(f"xen-{os.getpid()}")
     try:
-        yield guardkit.guarded(lab, xen=XEN, token=1000)
+        cluster = guardkit.guarded(lab, xen=XEN, token=1000)
+        wait_for(lambda: all(cluster.ask("node", "show", node.name)["offers"] for node in lab.nodes), 60, "all offers", 0.1)
+        yield cluster
     finally:
         lab.down()
 
@@ -100,15 +104,85 @@ def test_what_xen_lacks_is_refused_by_name(mixed):
     start(mixed, type="pv")
     assert "PV guest" in refusal(lambda: mixed.ask("guest", "migrate", "web", "n2")).text
     assert "PV guest" in mixed.node("n3").exec("domus", "plan", "drain", "n1", check=False).stdout
-    assert "stop it first" in refusal(lambda: mixed.ask("backup", "create", "web", "--to", "/srv/backup")).text
     assert "stop it first" in refusal(lambda: mixed.ask("snapshot", "create", "web", "s")).text
     assert domain(mixed, "n1")["runs"]
     mixed.ask("guest", "stop", "web")
-    (mixed.lab.folder / "srv/backup").mkdir()
+    (mixed.lab.folder / "srv/backup").mkdir(exist_ok=True)
     mixed.ask("backup", "create", "web", "--to", "/srv/backup")
     mixed.ask("snapshot", "create", "web", "s")
     mixed.ask("backup", "restore", "web", "--in", "/srv/backup")
     assert mixed.guest("web")["spec"]["type"] == "pv"
+
+
+def test_a_running_guest_is_backed_up(mixed):
+    memory = start(mixed)
+    disk = mixed.disk("web")
+    (mixed.lab.folder / "srv/live").mkdir()
+    for word in (b"running", b"paused!"):
+        with open(disk, "r+b") as file:
+            file.write(word)
+        mixed.ask("backup", "create", "web", "--to", "/srv/live")
+        assert domain(mixed, "n1")["memory"] == memory and domain(mixed, "n1")["runs"] == (word == b"running")
+        mixed.ask("guest", "pause", "web")
+    mixed.ask("guest", "destroy", "web")
+    disk.write_bytes(bytes(1 << 20))
+    mixed.ask("backup", "restore", "web", "--in", "/srv/live")
+    assert mixed.disk("web").read_bytes().startswith(b"paused!")
+
+
+def test_a_cloud_image_becomes_an_hvm_guest(mixed):
+    (mixed.lab.folder / "srv/cloud.raw").write_bytes(b"cloud".ljust(1 << 20, b"\0"))
+    (mixed.lab.folder / "srv/key.pub").write_text(KEY)
+    words = ["guest", "install", "web", "--image", "/srv/cloud.raw", "--ssh-key", "/srv/key.pub", "--disk-size", "2M",
+             "--memory", "64M", "hypervisor=xen"]
+    for word, why in (("--format=qcow2", "needs a raw disk"), ("type=pvh", '"cloud_init" is not supported')):
+        assert why in mixed.node("n1").exec("domus", *words, word, check=False).stderr
+    guest = mixed.ask(*words)
+    assert guest["spec"]["cloud_init"] and domain(mixed, guest["node"])["disks"] == 2
+
+
+def by_xl(cluster, name, mib=32, adoptable=True):
+    uuid = str(uuid4())
+    fake(cluster, "n1", "xl", name, uuid, str(mib), f"name='{name}'\nuuid='{uuid}'\ntype='pvh'\nmemory={mib}" * adoptable)
+    wait_for(lambda: f"stray:{name}" in cluster.ask("node", "show", "n1")["offers"], 30, "n1 reports the domain", 0.1)
+
+
+def adopt(cluster, name, *words):
+    return cluster.node("n1").exec("env", f"DOMUS_XEN={cluster.lab.program('domus-xen-fake')}", "domus", "guest", "adopt", name,
+                                   *words, check=False)
+
+
+def test_a_guest_that_xl_runs_starts_nowhere(mixed):
+    by_xl(mixed, "web", 1024, adoptable=False)
+    wait_for(lambda: mixed.ask("node", "show", "n1")["memory_mib"] == 3072, 30, "its memory is not for guests", 0.1)
+    assert "domain web was not started by Domus" in mixed.node("n3").exec("domus", "check", check=False).stdout
+    assert "xl shutdown -w web" in adopt(mixed, "web").stderr
+    define(mixed)
+    assert "guest web runs here outside Domus" in mixed.node("n3").exec("domus", "check", check=False).stdout
+    assert "outside Domus on n1" in refusal(lambda: mixed.ask("guest", "start", "web", "--on", "n2", "--force")).text
+    start(mixed, "witness")
+    mixed.lab.isolate("n1")
+    mixed.wait_guest("witness", 60, node="n2", state="running")
+    # The guard's proof says nothing about xl's domains.
+    assert "outside Domus on n1" in mixed.node("n2").exec("domus", "guest", "start", "web", check=False).stderr
+    mixed.repair()
+    fake(mixed, "n1", "guest", "web", "destroy")
+    wait_for(lambda: "stray:web" not in mixed.ask("node", "show", "n1")["offers"], 30, "n1 reports its end", 0.1)
+    mixed.ask("guest", "start", "web")
+    assert mixed.ask("node", "show", "n1")["memory_mib"] == 4096
+
+
+def test_a_domain_of_xl_is_adopted_on_a_full_host(mixed):
+    assert "no domain web" in adopt(mixed, "web").stderr
+    by_xl(mixed, "web", 4000)
+    memory = domain(mixed, "n1")["memory"]
+    assert json.loads(adopt(mixed, "web", "--dry-run").stdout)["type"] == "pvh" and not mixed.ask("guest", "list")
+    said = adopt(mixed, "web")
+    assert "web runs under Domus on n1" in said.stdout, said.stderr
+    assert "already runs" in adopt(mixed, "web").stderr
+    assert domain(mixed, "n1")["memory"] == memory
+    fake(mixed, "n1", "guest", "web", "reboot")
+    wait_for(lambda: any((now := domain(mixed, node)).get("runs") and now["memory"] != memory for node in XEN), 60, "a reboot")
 
 
 def test_reboot_changes_and_saved_memory(mixed):

@@ -75,7 +75,8 @@ static inline void on_cannot_adopt(void *ctx, const char *why)
 	((struct node *)ctx)->not_adopted++;
 }
 
-static const struct driver_events node_events = { on_event, on_found, on_adopted, on_cannot_adopt };
+static const struct driver_events node_events = { on_event, on_found, on_adopted, on_cannot_adopt,
+						  NULL };
 
 static inline void on_done(void *ctx, const struct err *err)
 {

@@ -205,7 +205,7 @@ static inline void on_cannot_adopt(void *ctx, const char *why)
 	n->cannot++;
 }
 
-static const struct driver_events events = { on_event, on_found, on_adopted, on_cannot_adopt };
+static const struct driver_events events = { on_event, on_found, on_adopted, on_cannot_adopt, NULL };
 
 static inline void on_done(void *ctx, const struct err *err)
 {

@@ -322,6 +322,8 @@ static void test_xen(void **state)
 		{ XEN "\"disks\":[{\"volume\":\"a\"},{\"volume\":\"b\",\"vdev\":\"hda\"}]", "two drives would be hda" },
 		{ XEN "\"disks\":[{\"volume\":\"a\",\"vdev\":\"xvdd\"}],\"cdroms\":[{\"volume\":\"b\"}]", "two drives would be xvdd" },
 		{ XEN "\"disks\":[{\"volume\":\"a\",\"vdev\":\"vda\"}]", "such as xvda" },
+		{ XEN "\"disks\":[{\"volume\":\"a\"},{\"volume\":\"b\",\"readonly\":true},{\"volume\":\"c\",\"vdev\":\"xvdx\"}]", "two drives would be xvdx" },
+		{ XEN "\"disks\":[{\"volume\":\"a\",\"vdev\":\"hdb\",\"readonly\":true}]", "from xvde on" },
 		{ "\"type\":\"pv\"", "\"type\" needs" },
 		{ "\"hypervisor\":\"\"", "must be \"qemu\" or \"xen\"" },
 	};

@@ -181,6 +181,125 @@ static void test_a_stray_domain_is_left_alone(void **state)
 	assert_true(stray->row.id == 55 && !stray->row.dying && !stray->pauses);
 }
 
+static struct fake_domain *lend_web(struct node *n)
+{
+	struct fake_domain *d =
+		fake_domain(&n->fake, "web")
+			?: fake_start_by_xl(&n->fake, "web", &n->rig->spec->uuid, 32);
+	_cleanup_(buf_free) struct buf cfg = { 0 };
+	char program[PATH_MAX];
+
+	STRCPY(d->cfg, "name = 'web'");
+	STRCPY(d->disk, n->rig->disk);
+	assert_int_equal(xen_by_hand_describe(built("domus-xen-fake", program), n->run_dir, "web",
+					      true, &cfg, NULL),
+			 0);
+	assert_string_equal(cfg.data, d->cfg);
+	return d;
+}
+
+struct awaited_offers {
+	struct node *node;
+	const char *ending;
+	uint64_t others_mib;
+};
+
+static bool has_offers(void *ctx)
+{
+	const struct awaited_offers *a = ctx;
+	const struct driver *d = &a->node->driver;
+	_cleanup_(buf_free) struct buf words = { 0 };
+	uint64_t mib;
+
+	return d->ops->offers(d->drv, &words) && d->ops->others_mib(d->drv, &mib) &&
+	       mib == a->others_mib && !strcmp(strstr(words.data, "stray:") ?: "", a->ending);
+}
+
+static void await_strays(struct node *n, const char *words, uint64_t mib)
+{
+	kit_loop_until(n->rig->loop, has_offers, &(struct awaited_offers){ n, words, mib },
+		       PATIENCE_S, words);
+}
+
+static void test_a_domain_of_xl_is_taken_over(void **state)
+{
+	struct node *n = &((struct rig *)*state)->a;
+	struct fake_domain *d = fake_start_by_xl(&n->fake, "web", &n->rig->spec->uuid, 32);
+	uint64_t memory = d->memory;
+	struct answer a = { 0 };
+
+	await_strays(n, "stray:web ", 32);
+	lend_web(n);
+	await_strays(n, "stray:web adoptable:web ", 0);
+	start_guest(n);
+	await_strays(n, "", 0);
+	restart_agent(n);
+	assert_true(runs(n) && web(n)->memory == memory && d->lent && !d->watched);
+	assert_int_equal(begin(n, n->driver.ops->reset, &a), 0);
+	await(n, &a.calls, "the refusal");
+	assert_true(a.err.code == -ENOTSUP && runs(n));
+	d->row.shutdown = SHUT_REBOOT;
+	await_state(n, DOMAIN_POWERED_OFF);
+	assert_true(info_of(n).rebooted);
+}
+
+static void test_a_failed_takeover_leaves_the_domain_to_xl(void **state)
+{
+	static const char *const places[] = { "compare", "valve_open", "inherit" };
+	struct node *n = &((struct rig *)*state)->a;
+	struct fake_domain *d;
+	struct answer a = { 0 };
+
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(places); i++) {
+		a = (struct answer){ 0 };
+		d = lend_web(n);
+		succeeds(n, begin_create(n, &a), &a);
+		hang_at(n, places[i / 2]);
+		assert_int_equal(begin(n, n->driver.ops->cont, &a), 0);
+		kill_there(n, i % 2);
+		step(n, n->driver.ops->kill);
+		assert_true(!d->row.dying && !d->pauses && d->watched &&
+			    fake_valves(&n->fake) == 0);
+		await_strays(n, "stray:web ", 32);
+	}
+	a = (struct answer){ 0 };
+	STRCPY(lend_web(n)->disk, "/dev/vg/other");
+	assert_int_equal(begin_create(n, &a), 0);
+	await(n, &a.calls, "the refusal");
+	assert_int_equal(a.err.code, -ENOTSUP);
+	await_event(n, DOMAIN_EV_GONE);
+	assert_false(d->row.dying);
+}
+
+static void on_kept(void *ctx, const struct err *err, const char *result)
+{
+	(void)result;
+	on_done(ctx, err);
+}
+
+static void test_an_interrupted_backup_leaves_it_running(void **state)
+{
+	struct node *n = &((struct rig *)*state)->a;
+
+	start_guest(n);
+	for (int with_agent = 0; with_agent < 2; with_agent++) {
+		struct answer a = { 0 };
+		struct keeper *k;
+
+		hang_at(n, "snapshots");
+		assert_int_equal(n->driver.ops->keep(n->driver.drv, n->domain,
+						     "{\"manifest\":{\"disks\":[{\"slot\":0}]}}",
+						     on_kept, &a, &k, NULL),
+				 0);
+		await_hang(n);
+		assert_false(runs(n));
+		kill_there(n, with_agent);
+		await_state(n, DOMAIN_FROZEN);
+		run_again(n);
+		assert_true(with_agent || a.err.code);
+	}
+}
+
 static void test_what_a_guest_does_itself(void **state)
 {
 	struct node *n = &((struct rig *)*state)->a;
@@ -389,6 +508,9 @@ int main(void)
 		TEST(test_an_interrupted_cont_unpauses_once),
 		TEST(test_another_tool_s_pause_stays),
 		TEST(test_a_stray_domain_is_left_alone),
+		TEST(test_a_domain_of_xl_is_taken_over),
+		TEST(test_a_failed_takeover_leaves_the_domain_to_xl),
+		TEST(test_an_interrupted_backup_leaves_it_running),
 		TEST(test_what_a_guest_does_itself),
 		TEST(test_the_target_is_not_loaded_before_the_source_s_last_write),
 		TEST(test_a_migration_is_cut_at_each_step),

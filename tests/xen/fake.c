@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/sendfile.h>
 #include <unistd.h>
 
 #define PAGE          4096
@@ -58,6 +59,23 @@ struct fake_domain *fake_domain(const struct fake *f, const char *name)
 {
 	each_domain(d, f) if (d->row.id && !d->row.dying && !strcmp(d->name, name)) return d;
 	return NULL;
+}
+
+struct fake_domain *fake_start_by_xl(const struct fake *f, const char *name, const struct id *uuid,
+				     uint32_t memory_mib)
+{
+	LOCKED(f);
+	struct fake_domain *d = f->world->domains;
+
+	while (d->row.id)
+		d++;
+	*d = (struct fake_domain){ .row = { *uuid, ++f->world->last_id,
+					    .memory_bytes = (uint64_t)memory_mib << 20 },
+				   .memory = (uint64_t)clock_now().us,
+				   .memory_mib = memory_mib,
+				   .watched = true };
+	STRCPY(d->name, name);
+	return d;
 }
 
 unsigned fake_valves(const struct fake *f)
@@ -288,6 +306,12 @@ static int change(void *h, uint32_t id, const struct machine *m, struct err *ret
 	return r;
 }
 
+static void domain_name(void *h, uint32_t id, char *ret, size_t size)
+{
+	*ret = '\0';
+	each_domain(d, (const struct fake *)h) if (d->row.id == id) mem_strcpy(ret, size, d->name);
+}
+
 static void console(void *h, uint32_t id, char *ret, size_t size)
 {
 	(void)id;
@@ -297,6 +321,34 @@ static void console(void *h, uint32_t id, char *ret, size_t size)
 static void usage(void *h, uint32_t id, struct usage *ret)
 {
 	ret->counters[COUNTER_WRITES] = numbered(h, id)->disks;
+}
+
+static int describe(void *h, uint32_t id, struct buf *ret, struct err *ret_err)
+{
+	buf_str(ret, numbered(h, id)->cfg);
+	return ret->len ? 0 : err_set(ret_err, -ENOTSUP, "its disk xvda is not a logical volume");
+}
+
+static int lend(void *h, uint32_t id, struct err *ret_err)
+{
+	numbered(h, id)->lent = true;
+	return trap(h, "lend", ret_err);
+}
+
+static int compare(void *h, uint32_t id, const struct xen_record *record, struct err *ret_err)
+{
+	if (strcmp(numbered(h, id)->disk, record->paths[0] ?: "") != 0)
+		return err_set(ret_err, -ENOTSUP, "it has other disks");
+	return trap(h, "compare", ret_err);
+}
+
+static int inherit(void *h, uint32_t id, const char *cgroup, struct err *ret_err)
+{
+	int r = trap(h, "inherit", ret_err);
+
+	(void)cgroup;
+	numbered(h, id)->watched &= r < 0;
+	return r;
 }
 
 static int valves(void *h, valve_list *ret, struct err *ret_err)
@@ -322,9 +374,21 @@ static int valve_open(void *h, const char *name, const char *path, bool readonly
 	if (r < 0)
 		return r;
 	STRCPY(v->row.name, name);
+	STRCPY(v->path, path ?: "");
 	v->row.cut = !path;
 	snprintf(ret_device, DEVICE_MAX, "/dev/fake-valve");
 	return 0;
+}
+
+static int valve_borrow(void *h, const char *name, const char *path, struct err *ret_err)
+{
+	char device[DEVICE_MAX];
+	int r = valve_open(h, name, path, false, device, ret_err);
+
+	if (r == 0)
+		named(h, name)->borrowed = true;
+	let_write(h);
+	return r;
 }
 
 static int valve_act(void *h, const char *name, enum valve_act act, struct err *ret_err)
@@ -332,16 +396,18 @@ static int valve_act(void *h, const char *name, enum valve_act act, struct err *
 	static const char *const places[VALVE_ACT_MAX] = {
 		[VALVE_SUSPEND] = "valve_suspend", [VALVE_RESUME] = "valve_resume",
 		[VALVE_CUT] = "valve_cut",         [VALVE_REMOVE] = "valve_remove",
-		[VALVE_FORGET] = "valve_forget",
+		[VALVE_FORGET] = "valve_forget",   [VALVE_PLAIN] = "valve_plain",
 	};
 	const struct fake *f = h;
 	int r = trap(f, places[act], ret_err);
 	LOCKED(f);
 	struct fake_valve *v = named(f, name);
 
-	if (r < 0 || !v || act == VALVE_FORGET)
+	if (r == 0 && v && act == VALVE_PLAIN)
+		v->is_origin &= v->row.suspended;
+	if (r < 0 || !v || act == VALVE_FORGET || act == VALVE_PLAIN)
 		return r;
-	f->world->late_writes += act == VALVE_REMOVE && !v->row.cut;
+	f->world->late_writes += act == VALVE_REMOVE && !v->row.cut && !v->borrowed;
 	v->row.suspended = act == VALVE_SUSPEND;
 	v->row.cut |= act == VALVE_CUT;
 	v->writing &= act == VALVE_RESUME;
@@ -349,6 +415,30 @@ static int valve_act(void *h, const char *name, enum valve_act act, struct err *
 		*v = (struct fake_valve){ 0 };
 	let_write(f);
 	return 0;
+}
+
+static int copy_of(const char *path)
+{
+	int from = open(path, O_RDONLY | O_CLOEXEC), to = memfd_create("snapshot", MFD_CLOEXEC);
+
+	while (sendfile(to, from, NULL, 1 << 20) > 0)
+		continue;
+	close(from);
+	return to;
+}
+
+static int snapshots(void *h, struct snapshot *v, size_t n, struct err *ret_err)
+{
+	int r = 0;
+
+	for (size_t i = 0; r == 0 && i < n; i++)
+		r = valve_act(h, v[i].valve, VALVE_SUSPEND, ret_err);
+	r = r ?: trap(h, "snapshots", ret_err);
+	for (size_t i = 0; r == 0 && i < n; i++) {
+		named(h, v[i].valve)->is_origin = true;
+		v[i].fd = copy_of(named(h, v[i].valve)->path);
+	}
+	return r;
 }
 
 static int valve_grow(void *h, const char *name, uint64_t bytes, struct err *ret_err)
@@ -372,10 +462,17 @@ const struct host_ops fake_ops = {
 	.suspend = suspend,
 	.resume = resume,
 	.change = change,
+	.name = domain_name,
 	.console = console,
 	.usage = usage,
+	.describe = describe,
+	.lend = lend,
+	.compare = compare,
+	.inherit = inherit,
 	.valves = valves,
 	.valve_open = valve_open,
+	.valve_borrow = valve_borrow,
+	.snapshots = snapshots,
 	.valve_act = valve_act,
 	.valve_grow = valve_grow,
 };

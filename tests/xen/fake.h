@@ -21,12 +21,17 @@ struct fake_domain {
 	uint64_t memory; /* what it holds: the same after a migration, new after a boot */
 	uint32_t memory_mib, vcpus, disks, nics;
 	int dying_looks; /* so many more lists show it */
+	/* Of one that xl has started: */
+	char cfg[512], disk[256]; /* "": it cannot be adopted; it has no disk */
+	bool watched, lent;       /* xl would restart it; storage may map its disk */
 };
 
 struct fake_valve {
 	struct valve row; /* no name: the place is free */
 	bool writing;     /* a write is under way, or may begin */
+	bool borrowed, is_origin;
 	uint64_t bytes;
+	char path[256];
 };
 
 struct fake_world {
@@ -54,6 +59,8 @@ void fake_open(struct fake *f, const char *run_dir);
 void fake_close(struct fake *f);
 /* The one that is not dying, or NULL. */
 struct fake_domain *fake_domain(const struct fake *f, const char *name);
+struct fake_domain *fake_start_by_xl(const struct fake *f, const char *name, const struct id *uuid,
+				     uint32_t memory_mib);
 /* How many valves there are, with claims; and how many of them may write. */
 unsigned fake_valves(const struct fake *f);
 unsigned fake_writing(const struct fake *f);

@@ -1,13 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0
- * domus-xen-fake: domus-xen on the host of fake.h. Three more verbs are for tests:
+ * domus-xen-fake: domus-xen on the host of fake.h. More verbs are for tests:
  *
  *	show RUN_DIR                        the host as JSON
- *	guest RUN_DIR NAME poweroff|reboot|crash
+ *	guest RUN_DIR NAME poweroff|reboot|crash|destroy
+ *	xl RUN_DIR NAME UUID MIB CFG        starts a domain as xl would
  *	hang RUN_DIR PLACE                  see fake.h; "" ends it */
 #include "xenfake/fake.h"
 
 #include <jansson.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 static int show(const struct fake *f)
 {
@@ -29,7 +31,9 @@ static int show(const struct fake *f)
 
 static int act(struct fake_domain *d, const char *what)
 {
-	if (d)
+	if (d && !strcmp(what, "destroy"))
+		d->row.dying = true;
+	else if (d)
 		d->row.shutdown = !strcmp(what, "poweroff") ? SHUT_POWEROFF
 				  : !strcmp(what, "reboot") ? SHUT_REBOOT
 							    : SHUT_CRASH;
@@ -39,6 +43,7 @@ static int act(struct fake_domain *d, const char *what)
 int main(int argc, char **argv)
 {
 	struct fake fake;
+	struct id uuid;
 
 	if (argc < 3)
 		return 2;
@@ -47,6 +52,11 @@ int main(int argc, char **argv)
 		return show(&fake);
 	if (!strcmp(argv[1], "guest") && argc == 5)
 		return act(fake_domain(&fake, argv[3]), argv[4]);
+	if (!strcmp(argv[1], "xl") && argc == 7 && id_parse(argv[4], &uuid) == 0)
+		return STRCPY(fake_start_by_xl(&fake, argv[3], &uuid,
+					       (uint32_t)strtoul(argv[5], NULL, 10))
+				      ->cfg,
+			      argv[6]) < 0;
 	if (!strcmp(argv[1], "hang") && argc == 4)
 		return STRCPY(fake.world->hangs, argv[3]) < 0;
 	return helper_main(&(struct host){ &fake_ops, &fake }, argc, argv);

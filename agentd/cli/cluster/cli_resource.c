@@ -66,14 +66,19 @@ static int run_read(struct cli *cli)
 	return 0;
 }
 
-static const char *run_dir(void)
+const char *cli_run_dir(void)
 {
 	return getenv("DOMUS_RUN_DIR") ?: "/run/domus";
 }
 
+const char *cli_xen_program(void)
+{
+	return getenv("DOMUS_XEN") ?: "/usr/sbin/" XEN_PROGRAM;
+}
+
 static const char *records_dir(struct buf *ret)
 {
-	buf_printf(ret, "%s/guests", run_dir());
+	buf_printf(ret, "%s/guests", cli_run_dir());
 	return buf_cstr(ret);
 }
 
@@ -83,7 +88,7 @@ static int find_guest(const char *dir, const char *name, struct guest_process *r
 {
 	int rc = by_hand_find(dir, name, ret, ret_err);
 
-	return rc == -ESRCH ? xen_by_hand_find(run_dir(), name, ret, ret_err) : rc;
+	return rc == -ESRCH ? xen_by_hand_find(cli_run_dir(), name, ret, ret_err) : rc;
 }
 
 static int run_probe(struct cli *cli)
@@ -117,8 +122,8 @@ static int run_end(struct cli *cli)
 		return rc;
 	rc = find_guest(records_dir(&dir), cli->args[0], &process, &err);
 	if (rc == 0 && !process.pid)
-		rc = xen_by_hand_end(getenv("DOMUS_XEN") ?: "/usr/sbin/" XEN_PROGRAM, run_dir(),
-				     &process, seconds[0], seconds[1], &err);
+		rc = xen_by_hand_end(cli_xen_program(), cli_run_dir(), &process, seconds[0],
+				     seconds[1], &err);
 	else if (rc == 0)
 		rc = by_hand_end(buf_cstr(&dir), &process, seconds[0], seconds[1], &err);
 	if (rc < 0 && rc != -ESRCH)

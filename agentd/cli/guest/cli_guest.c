@@ -275,6 +275,15 @@ static int run_create(struct cli *cli)
 	return ret ? ret : start(cli, name);
 }
 
+static int run_adopt(struct cli *cli)
+{
+	static const struct wish wish = { METHOD_GUEST_START, running_look, "runs under Domus", false };
+	char node[64] = "";
+	int ret = guest_define_domain(cli, node, sizeof(node));
+
+	return ret || !*node ? ret : order_wish(cli, cli->args[0], &wish, json_pack("{s:s, s:s}", "name", cli->args[0], "on", node));
+}
+
 static int run_clear(struct cli *cli)
 {
 	char done[128];
@@ -339,6 +348,7 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "define", "FILE|-", 1, 1, OPT(FORCE) | OPT(DRY_RUN) | OPT(ORIGIN) | OPT(VERBOSE) | FOREIGN_OPTIONS,
 	  "define a guest from a file: JSON, xl, libvirt, Proxmox, .vmx, OVF", run_define, 0 },
 	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE) | OPT(VERBOSE) | FOREIGN_OPTIONS, "define a guest from a file, and start it", run_create, 0 },
+	{ "adopt", "DOMAIN", 1, 1, OPT(DRY_RUN) | OPT(FORCE), "take over a running domain of xl on this host, without a reboot", run_adopt, OPT(ADOPT) },
 	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(FORCE), "remove a stopped guest, and keep its volumes", guest_undefine, 0 },
 	{ "start", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "start it on the best node, and keep it running", run_start,
 	  0 },

@@ -146,3 +146,22 @@ int definition_send(struct cli *cli, const char *text, size_t len, struct reply 
 		cli_forced(cli, params);
 	return definition_order(cli, METHOD_GUEST_DEFINE, params, ret);
 }
+
+bool definition_is_xen(const json_t *spec)
+{
+	return !strcmp(cli_str(spec, "hypervisor"), "xen");
+}
+
+bool definition_defaults_to_xen(struct cli *cli)
+{
+	_cleanup_(reply_clear) struct reply nodes = { 0 };
+	size_t i, xen = 0, others = 0;
+	const json_t *node;
+
+	cli_try(cli, METHOD_NODE_LIST, NULL, &nodes);
+	json_array_foreach(nodes.result, i, node) {
+		xen += !strcmp(cli_str(node, "hypervisor"), "xen");
+		others += !*cli_str(node, "hypervisor") && !cli_bool(node, "arbiter");
+	}
+	return xen && !others;
+}

@@ -25,5 +25,8 @@ json_t *definition_volumes(const json_t *spec);
 int definition_parse(const json_t *json, struct guest_spec **ret_spec, struct err *ret_err);
 /* Of a guest as guest.show gives it: the definition for its next start. Borrowed. */
 json_t *definition_next(const json_t *guest);
+bool definition_is_xen(const json_t *spec);
+/* Whether a new guest gets Xen without asking for it. False if no agent answers. */
+bool definition_defaults_to_xen(struct cli *cli);
 
 #endif

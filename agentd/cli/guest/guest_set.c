@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest set. Earlier versions took each word for a fact, so a word that is no setting still is one. */
 #include "change.h"
+#include "definition.h"
 #include "facts.h"
 #include "cli/plan/plan.h"
 #include "settings.h"
@@ -91,8 +92,7 @@ static bool is_fact_without_xen(struct change *c, const char *name, const char *
 	const struct spec_key *key = spec_key_find(spec_keys, name);
 	bool known = false;
 
-	if (!key || !key->exact || json_object_get(c->spec, name) ||
-	    !strcmp(cli_str(c->spec, "hypervisor"), "xen"))
+	if (!key || !key->exact || json_object_get(c->spec, name) || definition_is_xen(c->spec))
 		return false;
 	for (const char *const *word = key->words; *word; word++)
 		known |= **word && !strcmp(*word, value);

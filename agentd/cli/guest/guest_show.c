@@ -3,6 +3,7 @@
 #include "cli/backup/backup.h"
 #include "change.h"
 #include "facts.h"
+#include "definition.h"
 #include "guest_verbs.h"
 #include "cli/show.h"
 
@@ -40,7 +41,7 @@ static void show_volumes(struct cli *cli, const json_t *volumes)
 
 static bool is_of_xen(const json_t *g)
 {
-	return !strcmp(cli_str(json_object_get(g, "spec"), "hypervisor"), "xen");
+	return definition_is_xen(json_object_get(g, "spec"));
 }
 
 static void show_domain(struct cli *cli, const json_t *g)

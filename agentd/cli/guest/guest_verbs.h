@@ -11,6 +11,8 @@
 
 /* As definition_send, for the file cli->args[0] of any format. With --dry-run it prints the definition instead, and @ret has no result. */
 int guest_define_file(struct cli *cli, struct reply *ret);
+/* Defines the guest for a domain that xl runs on this host, and gives the node on which a start takes it over. With --dry-run that stays "". */
+int guest_define_domain(struct cli *cli, char *ret_node, size_t size);
 int guest_export(struct cli *cli);
 int guest_list(struct cli *cli);
 int guest_show(struct cli *cli);

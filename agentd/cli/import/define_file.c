@@ -85,7 +85,7 @@ static int check_replaced(struct bring *b)
 					: 0;
 }
 
-static int carry_out(struct bring *b, struct reply *ret)
+int bring_define(struct bring *b, struct reply *ret)
 {
 	_cleanup_(mem_freep) char *text =
 		json_dumps(json_object_get(b->read, "definition"), JSON_COMPACT);
@@ -101,20 +101,6 @@ static int carry_out(struct bring *b, struct reply *ret)
 	return bring_end(b, code);
 }
 
-static bool only_xen(struct cli *cli)
-{
-	_cleanup_(reply_clear) struct reply nodes = { 0 };
-	size_t i, xen = 0, others = 0;
-	const json_t *node;
-
-	cli_try(cli, METHOD_NODE_LIST, NULL, &nodes);
-	json_array_foreach(nodes.result, i, node) {
-		xen += !strcmp(cli_str(node, "hypervisor"), "xen");
-		others += !*cli_str(node, "hypervisor") && !cli_bool(node, "arbiter");
-	}
-	return xen && !others;
-}
-
 static bool is_for_xen(struct cli *cli, const json_t *definition)
 {
 	_cleanup_(reply_clear) struct reply old = { 0 };
@@ -123,8 +109,8 @@ static bool is_for_xen(struct cli *cli, const json_t *definition)
 		return false;
 	if (!cli_try(cli, METHOD_GUEST_SHOW,
 		     json_pack("{s:s}", "name", cli_str(definition, "name")), &old))
-		return only_xen(cli);
-	return !strcmp(cli_str(definition_next(old.result), "hypervisor"), "xen");
+		return definition_defaults_to_xen(cli);
+	return definition_is_xen(definition_next(old.result));
 }
 
 /* Only a first reading tells which guest the file is about. */
@@ -170,7 +156,7 @@ static int define_foreign(struct cli *cli, const struct format *format, const st
 	code = ask_pools(cli, &pools) ?: settle_hypervisor(&b, format, text, &wishes);
 	b.pools = pools.result;
 	if (code == 0)
-		code = bring_plan(&b) ?: check_replaced(&b) ?: carry_out(&b, ret);
+		code = bring_plan(&b) ?: check_replaced(&b) ?: bring_define(&b, ret);
 	vec_free(&b.all);
 	json_decref(b.read);
 	return code;

@@ -45,6 +45,8 @@ struct bring {
  * With --dry-run a disk without a way is only noted.
  */
 int bring_plan(struct bring *b);
+/* Whether one of foreign_read's sources lies in a pool under a volume's name. */
+bool bring_is_in_pool(const struct bring *b, const json_t *source);
 /* The record of the pool @name, or NULL. */
 const json_t *bring_pool(const json_t *pools, const char *name);
 
@@ -52,6 +54,9 @@ const json_t *bring_pool(const json_t *pools, const char *name);
 bool bring_locate(const char *described_in, struct brought *one, struct err *ret_err);
 /* "raw" or "qcow2" if the file can be a volume as it is; else NULL. */
 const char *bring_format(const struct brought *one);
+
+/* define_file.c: prints the notes, makes the volumes and defines the guest; with --dry-run it only prints. */
+int bring_define(struct bring *b, struct reply *ret);
 
 /* disk_import.c. bring_end follows bring_volumes in any case: it undoes all if @exit_code is a failure, and returns it. */
 int bring_volumes(struct bring *b);

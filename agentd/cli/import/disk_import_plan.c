@@ -65,6 +65,11 @@ static bool lies_in_pool(const struct bring *b, const struct brought *one, struc
 	return false;
 }
 
+bool bring_is_in_pool(const struct bring *b, const json_t *source)
+{
+	return lies_in_pool(b, &(struct brought){ .source = source }, &(struct volume_name){ 0 });
+}
+
 /* Fills in the link, or returns why there can be none. */
 static const char *plan_link(const struct bring *b, struct brought *one)
 {

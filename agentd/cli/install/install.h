@@ -35,6 +35,7 @@ struct install {
 	json_t *pools;  /* as pool.list gives them */
 	json_t *system; /* as domus-osinfo gives it */
 	json_t *spec;
+	bool xen; /* the guest becomes an HVM guest of Xen */
 
 	struct login login;
 	struct buf answers, network;   /* the files' content; empty: there is none */

@@ -6,6 +6,7 @@
 #include "cli/guest/definition.h"
 #include "cli/guest/settings.h"
 #include "cli/text.h"
+#include "spec/spec_xen.h"
 
 #include <glob.h>
 #include <string.h>
@@ -62,7 +63,7 @@ static void set_machine(struct install *in)
 		set_text(in->spec, "os", cli_str(in->system, "os"));
 	if (needs_uefi || cli_flag(in->cli, OPT_UEFI) || (iso->uefi && !iso->bios))
 		set_text(in->spec, "firmware", "uefi");
-	else if (is_old(in))
+	else if (is_old(in) && !in->xen)
 		set_text(in->spec, "machine", "pc");
 	if (is_windows(in))
 		json_object_update_new(in->spec,
@@ -95,7 +96,7 @@ static void set_drives(struct install *in)
 {
 	json_t *disk = add_drive(in->spec, "disks", &in->disk);
 
-	if (!has_virtio(in))
+	if (!has_virtio(in) && !in->xen)
 		set_text(disk, "bus", *cli_str(in->spec, "machine") ? "ide" : "sata");
 	if (in->source.option == OPT_MEDIA)
 		add_drive(in->spec, "cdroms", &in->source.volume);
@@ -126,7 +127,10 @@ static size_t list_bridges(struct buf *names)
 static int set_card(struct install *in)
 {
 	const char *bridge = in->cli->options[OPT_BRIDGE];
-	const char *model = has_virtio(in) ? "virtio" : is_old(in) ? "e1000" : "e1000e";
+	const char *model = in->xen          ? "e1000"
+			    : has_virtio(in) ? "virtio"
+			    : is_old(in)     ? "e1000"
+					     : "e1000e";
 	_cleanup_(buf_free) struct buf bridges = { 0 };
 
 	if (!bridge && list_bridges(&bridges) > 1)
@@ -180,6 +184,10 @@ static const char *obstacle(const struct install *in, const struct guest_spec *s
 	    strcmp(spec->disks.v[0].pool, in->disk.pool) ||
 	    strcmp(spec->disks.v[0].volume, in->disk.name))
 		return "the guest's name and its disk follow from NAME and --pool";
+	if (in->xen && cli_flag(in->cli, OPT_FORMAT) && strcmp(in->cli->options[OPT_FORMAT], "raw"))
+		return "a Xen guest needs a raw disk";
+	if (in->xen && in->source.option != OPT_IMAGE && spec_xen_type(spec) != SPEC_HVM)
+		return "an installer needs type=hvm; set another type afterwards";
 	if (spec->kernel)
 		return "a guest with a \"kernel\" never boots from its disk: see --netboot";
 	if (in->installer.kernel)
@@ -211,6 +219,14 @@ static int check_spec(struct install *in)
 	return 0;
 }
 
+static bool wants_xen(const struct install *in)
+{
+	for (int i = in->cli->n_args; i-- > 1;)
+		if (!strncmp(in->cli->args[i], "hypervisor=", strlen("hypervisor=")))
+			return !strcmp(in->cli->args[i], "hypervisor=xen");
+	return definition_defaults_to_xen(in->cli);
+}
+
 int install_make_spec(struct install *in)
 {
 	int ret;
@@ -218,7 +234,8 @@ int install_make_spec(struct install *in)
 	if (!in->disk_bytes)
 		in->disk_bytes = (uint64_t)MAX(cli_int(in->system, "disk_mib"), DISK_LEAST_MIB)
 				 << 20;
-	in->spec = json_pack("{s:s}", "name", in->name);
+	in->xen = wants_xen(in);
+	in->spec = json_pack("{s:s, s:s*}", "name", in->name, "hypervisor", in->xen ? "xen" : NULL);
 	set_uuid(in->spec);
 	set_machine(in);
 	set_drives(in);

@@ -125,7 +125,9 @@ static int copy_image(struct install *in, const char *format)
 static int make_disk(struct install *in)
 {
 	bool in_folder = install_pool_folder(in, in->disk.pool);
-	const char *format = in->cli->options[OPT_FORMAT] ?: in_folder ? "qcow2" : "raw";
+	const char *format = in->cli->options[OPT_FORMAT]
+				     ?: in_folder && !in->xen ? "qcow2"
+							      : "raw";
 
 	if (in->source.option == OPT_IMAGE)
 		return copy_image(in, format) ?: grow_disk(in);

@@ -6,6 +6,7 @@
 #include "qemu/machine/qemu_parts.h"
 #include "backup/backups.h"
 
+#include <fcntl.h>
 #include <time.h>
 
 static void begin_manifest(struct keep *k)
@@ -44,12 +45,33 @@ static bool convert(struct keep *k, const json_t *disk)
 		   buf_cstr(&secret));
 }
 
+/* A snapshot that overflows fails every later read, but one that is under way may return newer data. */
+static bool read_again(struct keep *k)
+{
+	each_disk(disk, k) {
+		int fd = open(jsonr_str(disk, "path"), O_RDONLY | O_CLOEXEC);
+		char byte;
+
+		if (posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED) != 0 || read(fd, &byte, 1) != 1)
+			return keep_fail(k, "%s", jsonr_str(k->order, "if_unreadable"));
+	}
+	return true;
+}
+
 static bool copy_stopped(struct keep *k)
 {
 	bool good = keep_apart(k, place_prepare);
+	struct err first;
 
 	each_disk(disk, k)
 		good = good && convert(k, disk);
+	if (!*jsonr_str(k->order, "if_unreadable") || keep_wait(k, -1, 1) < 0)
+		return good && !k->err.code;
+	first = k->err;
+	k->err.code = 0;
+	if (!keep_apart(k, read_again))
+		return false;
+	k->err = first;
 	return good;
 }
 

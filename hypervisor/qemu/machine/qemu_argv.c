@@ -97,8 +97,11 @@ static void put_identity(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	add_buf(argv, "-name", &b);
 	add2(argv, "-uuid", id_text(&a->spec->uuid, uuid));
 	/* cloud-init prefers this to its seed, so a clone is another instance with the same seed. */
-	if (a->spec->cloud_init)
-		addf(argv, "-smbios", "type=1,serial=ds=nocloud;i=%s;h=%s", uuid, a->spec->hostname[0] ? a->spec->hostname : a->spec->name);
+	if (a->spec->cloud_init) {
+		buf_str(&b, "type=1,serial=");
+		spec_cloud_serial(a->spec, &b);
+		add_buf(argv, "-smbios", &b);
+	}
 }
 
 static const char *machine_of(const struct qemu_argv_args *a)

@@ -68,7 +68,9 @@ int end_domain(struct helper *h, bool keeps_claim)
 
 int verb_end(struct helper *h)
 {
-	if (h->life.phase == XEN_UNTOUCHED || h->life.phase == XEN_GONE)
-		return helper_set_phase(h, XEN_GONE);
+	if (h->life.phase == XEN_UNTOUCHED)
+		return borrow_give_back(h) ?: helper_set_phase(h, XEN_GONE);
+	if (h->life.phase == XEN_GONE)
+		return 0;
 	return helper_set_phase(h, XEN_ENDING) ?: end_domain(h, false) ?: helper_set_phase(h, XEN_GONE);
 }

@@ -29,7 +29,7 @@ static const struct {
 	[XEN_END] = { verb_end, true },           [XEN_SEND] = { verb_send, true },
 	[XEN_RECEIVE] = { verb_receive, true },   [XEN_SAVE] = { verb_save, true },
 	[XEN_LOAD] = { verb_load, true },         [XEN_CHANGE] = { verb_change, true },
-	[XEN_RESIZE] = { verb_resize, true },
+	[XEN_RESIZE] = { verb_resize, true },     [XEN_BACKUP] = { verb_backup, true },
 };
 
 void helper_print(const struct helper *h, const struct xen_status *status)
@@ -72,20 +72,26 @@ static void preempt(const struct helper *h, int fd)
 		kill(holder.l_pid, SIGKILL);
 }
 
-/* A lock of fcntl, which libxl's children do not inherit. It lasts until the process ends. */
-static int take_lock(struct helper *h, bool preempts)
+/* A lock of fcntl, which libxl's children do not inherit. It ends with the process. */
+int helper_lock(struct helper *h, bool preempts)
 {
-	int fd = open(xen_file(&h->files, XEN_LOCK).text, O_RDWR | O_CREAT | O_CLOEXEC, 0600);
-
-	while (fcntl(fd, F_SETLK, &(struct flock){ .l_type = F_WRLCK }) < 0) {
+	if (h->lock < 0)
+		h->lock = open(xen_file(&h->files, XEN_LOCK).text, O_RDWR | O_CREAT | O_CLOEXEC,
+			       0600);
+	while (fcntl(h->lock, F_SETLK, &(struct flock){ .l_type = F_WRLCK }) < 0) {
 		if (errno != EAGAIN && errno != EACCES)
 			return err_set(&h->status.err, -EIO, "cannot lock a file in %s",
 				       h->files.dir);
 		if (preempts)
-			preempt(h, fd);
+			preempt(h, h->lock);
 		usleep(LOCK_WAIT_US);
 	}
-	return 0;
+	return xen_life_read(&h->files, &h->life, &h->status.err);
+}
+
+void helper_unlock(const struct helper *h)
+{
+	fcntl(h->lock, F_SETLK, &(struct flock){ .l_type = F_UNLCK });
 }
 
 /* libxl's children inherit the standard descriptors, and a device model keeps them. */
@@ -106,16 +112,15 @@ static void run_verb(struct helper *h, enum xen_verb verb)
 
 	if (xen_record_read(&h->files, &h->record, err) < 0)
 		return;
-	if (verbs[verb].changes) {
+	if (verbs[verb].changes)
 		divert_output(h);
-		if (take_lock(h, verb == XEN_END) < 0)
-			return;
-	}
-	if (xen_life_read(&h->files, &h->life, err) < 0)
+	if (verbs[verb].changes ? helper_lock(h, verb == XEN_END)
+				: xen_life_read(&h->files, &h->life, err))
 		return;
 	if (verbs[verb].run(h) == 0)
 		*err = (struct err){ 0 };
-	look_state(h);
+	if (verb != XEN_BACKUP)
+		look_state(h);
 }
 
 static int serve_guest(const struct host *host, enum xen_verb verb, const struct xen_files *files)
@@ -123,11 +128,15 @@ static int serve_guest(const struct host *host, enum xen_verb verb, const struct
 	struct helper h = { .host = *host,
 			    .files = *files,
 			    .out = fcntl(STDOUT_FILENO, F_DUPFD_CLOEXEC, XEN_STREAM_FD + 1),
+			    .lock = -1,
 			    .status.state = DOMAIN_STATE_INVALID };
 
 	h.order = isatty(STDIN_FILENO) ? NULL : json_loadf(stdin, 0, NULL);
 	run_verb(&h, verb);
-	helper_print(&h, &h.status);
+	if (verb == XEN_BACKUP)
+		dprintf(h.out, "%s", h.status.err.text);
+	else
+		helper_print(&h, &h.status);
 	json_decref(h.order);
 	xen_record_clear(&h.record);
 	return h.status.err.code != 0;
@@ -158,6 +167,10 @@ int helper_main(const struct host *host, int argc, char **argv)
 	for (size_t i = 0; argc == 3 && i < ARRAY_SIZE(others); i++)
 		if (!strcmp(argv[1], others[i].name))
 			return others[i].serve(host, files.dir);
+	if (argc == 4 && !strcmp(argv[1], "describe"))
+		return serve_describe(host, files.dir, argv[3]);
+	if (argc == 4 && !strcmp(argv[1], "lend"))
+		return serve_lend(host, files.dir, argv[3]);
 	if (argc == 4 && xen_verb_parse(argv[1]) != XEN_VERB_INVALID &&
 	    id_parse(argv[3], &files.uuid) == 0)
 		return serve_guest(host, xen_verb_parse(argv[1]), &files);

@@ -36,6 +36,7 @@ enum valve_act {
 	VALVE_CUT,    /* waits likewise; then all that is held or comes later fails */
 	VALVE_REMOVE, /* of a cut one. Its name is free at once, also if it is still open */
 	VALVE_FORGET, /* drops what the host has cached of it */
+	VALVE_PLAIN, /* after its snapshot has gone: it passes discards again, unless it is suspended */
 	VALVE_ACT_MAX
 };
 
@@ -45,6 +46,14 @@ struct machine {
 	char devices[SPEC_DRIVES_MAX][DEVICE_MAX];
 	const char *cgroup; /* for the device model; may be NULL */
 	char vnc[320];      /* where that serves the screen */
+};
+
+#define SNAPSHOT_SUFFIX ".snapshot"
+
+/* Of a valve, whose name it bears with that suffix. It counts among the valves. */
+struct snapshot {
+	char valve[VALVE_NAME_MAX];
+	int fd; /* for reading; the snapshot goes when the last copy of this is closed */
 };
 
 struct host_facts {
@@ -72,13 +81,27 @@ struct host_ops {
 	int (*resume)(void *h, uint32_t id, struct err *ret_err); /* a suspended one */
 	/* Gives the domain the memory, vCPUs and devices of @m, whatever it has now. */
 	int (*change)(void *h, uint32_t id, const struct machine *m, struct err *ret_err);
+	void (*name)(void *h, uint32_t id, char *ret, size_t size);    /* "" if it has none */
 	void (*console)(void *h, uint32_t id, char *ret, size_t size); /* its pty, or "" */
 	void (*usage)(void *h, uint32_t id, struct usage *ret);        /* adds disks and NICs */
+
+	/* Appends an xl.cfg for a domain of xl. -ENOTSUP says why Domus cannot take it over. */
+	int (*describe)(void *h, uint32_t id, struct buf *ret, struct err *ret_err);
+	/* Lets storage map its disks, although it has them open (base/lent.h). */
+	int (*lend)(void *h, uint32_t id, struct err *ret_err);
+	/* -ENOTSUP unless its disks are the volumes of @record. */
+	int (*compare)(void *h, uint32_t id, const struct xen_record *record, struct err *ret_err);
+	/* Ends the xl that would restart it, and moves its device model to @cgroup, which may be NULL. */
+	int (*inherit)(void *h, uint32_t id, const char *cgroup, struct err *ret_err);
 
 	int (*valves)(void *h, valve_list *ret, struct err *ret_err); /* of all our guests */
 	/* Makes it unless it exists. @path is a file or block device; NULL: it is cut from the start. */
 	int (*valve_open)(void *h, const char *name, const char *path, bool readonly,
 			  char ret_device[static DEVICE_MAX], struct err *ret_err);
+	/* Makes one that only stands for the device-mapper device @path: that is suspended and cut instead. */
+	int (*valve_borrow)(void *h, const char *name, const char *path, struct err *ret_err);
+	/* Of one moment. It leaves the valves suspended, also after a failure; then no descriptor is open. */
+	int (*snapshots)(void *h, struct snapshot *v, size_t n, struct err *ret_err);
 	/* One that does not exist is no failure. */
 	int (*valve_act)(void *h, const char *name, enum valve_act act, struct err *ret_err);
 	/* Follows its volume, which has grown to @bytes. */

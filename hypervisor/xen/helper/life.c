@@ -24,6 +24,7 @@ static int take_uuid(struct helper *h)
 			err, -EEXIST,
 			"domain %u has its UUID, and was not started by Domus; see `xl list`",
 			d.id);
+	unlink(xen_file(&h->files, XEN_LENT).text);
 	return r != -ESRCH ? r : helper_set_phase(h, XEN_MAKING) ?: valves_claim(h);
 }
 
@@ -37,6 +38,10 @@ int life_create(struct helper *h, int stream)
 
 int verb_create(struct helper *h)
 {
+	struct listed d = { 0 };
+
+	if (borrow_is_due(h) && look_find(h, &d, NULL) == 0)
+		return borrow_check(h, d.id);
 	return take_uuid(h) ?: life_create(h, -1) ?: helper_set_phase(h, XEN_CREATED);
 }
 
@@ -63,10 +68,10 @@ int verb_cont(struct helper *h)
 {
 	struct err *err = &h->status.err;
 	struct listed d = { 0 };
-	int r = helper_expect(h, IN(CREATED) | IN(LOADED) | IN(STARTED) | IN(SENT))
-			?: look_find(h, &d, err);
+	int r = borrow_is_due(h) ? borrow_domain(h) : 0;
 
-	r = r ?: mark_set(&h->files, err) ?: helper_set_phase(h, XEN_STARTED);
+	r = r ?: helper_expect(h, IN(CREATED) | IN(LOADED) | IN(STARTED) | IN(SENT)) ?: look_find(h, &d, err);
+	r = r ?: xen_file_touch(&h->files, SLICE_MARK, err) ?: helper_set_phase(h, XEN_STARTED);
 	r = r ?: valves_act(h, VALVE_RESUME, err);
 	if (r == 0 && d.shutdown == SHUT_SUSPEND)
 		r = HOST(h, resume, d.id, err) ?: look_find(h, &d, err);
@@ -96,8 +101,11 @@ int verb_shutdown(struct helper *h)
 /* The new domain waits for cont, and so for the agent's gate (rule G5). */
 int verb_reboot(struct helper *h)
 {
-	int r = helper_expect(h, IN(STARTED)) ?: helper_set_phase(h, XEN_MAKING);
+	int r = helper_expect(h, IN(STARTED));
 
-	r = r ?: end_domain(h, true) ?: life_create(h, -1);
-	return r ?: mark_set(&h->files, &h->status.err) ?: helper_set_phase(h, XEN_STARTED);
+	if (h->life.borrowed)
+		return err_set(&h->status.err, -ENOTSUP,
+			       "xl has started it; use `domus guest reboot --now`");
+	r = r ?: helper_set_phase(h, XEN_MAKING) ?: end_domain(h, true) ?: life_create(h, -1);
+	return r ?: xen_file_touch(&h->files, SLICE_MARK, &h->status.err) ?: helper_set_phase(h, XEN_STARTED);
 }

@@ -5,9 +5,7 @@
 #include "base/clock.h"
 #include "hypervisor/slice.h"
 
-#include <fcntl.h>
 #include <stdio.h>
-#include <unistd.h>
 
 static const struct {
 	enum domain_state state;
@@ -42,16 +40,6 @@ int look_find(const struct helper *h, struct listed *ret, struct err *ret_err)
 	return r || found ? r : err_set(ret_err, -ESRCH, "Xen no longer has its domain");
 }
 
-int mark_set(const struct xen_files *f, struct err *ret_err)
-{
-	int fd = open(xen_file(f, SLICE_MARK).text, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-
-	if (fd < 0)
-		return err_set(ret_err, -EIO, "cannot write to %s: %s", f->dir, strerror(errno));
-	close(fd);
-	return 0;
-}
-
 static enum domain_state state_of_started(struct helper *h, const struct listed *d)
 {
 	if (d->shutdown) {
@@ -59,7 +47,7 @@ static enum domain_state state_of_started(struct helper *h, const struct listed 
 		STRCPY(h->status.why, after_shutdown[d->shutdown].why);
 		return after_shutdown[d->shutdown].state;
 	}
-	if (access(xen_file(&h->files, SLICE_MARK).text, F_OK) == 0)
+	if (xen_file_exists(&h->files, SLICE_MARK))
 		return DOMAIN_FROZEN;
 	return d->paused ? DOMAIN_PAUSED : DOMAIN_RUNNING;
 }
@@ -80,6 +68,8 @@ static enum domain_state state_of(struct helper *h, const struct listed *d)
 	};
 	enum domain_state state = by_phase[h->life.phase];
 
+	if (d && borrow_is_due(h) && h->status.err.code != -ENOTSUP)
+		return DOMAIN_CREATED;
 	if (state == DOMAIN_BEING_CREATED || state == DOMAIN_INCOMING || state == DOMAIN_ENDING)
 		return state;
 	if (!d) {
@@ -103,6 +93,7 @@ void look_state(struct helper *h)
 	s->state = state_of(h, r ? NULL : &d);
 	s->gone = h->life.phase == XEN_GONE;
 	s->ran = h->life.ran;
+	s->borrowed = h->life.borrowed;
 	s->usage.pid = d.id;
 	if (r == 0)
 		look_sign(&d, s->sign);

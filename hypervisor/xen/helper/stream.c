@@ -106,10 +106,19 @@ static int take_back(struct helper *h)
 	return why.code;
 }
 
+/* Its device model has other devices than ours would have, so the state might not load. */
+static int refuse_borrowed_hvm(struct helper *h)
+{
+	if (h->life.borrowed && spec_xen_type(h->record.spec) == SPEC_HVM)
+		return err_set(&h->status.err, -ENOTSUP,
+			       "xl has started this HVM guest; run `domus guest reboot` first");
+	return 0;
+}
+
 static int find_running(struct helper *h, struct listed *ret)
 {
 	struct err *err = &h->status.err;
-	int r = helper_expect(h, 1u << XEN_STARTED) ?: look_find(h, ret, err);
+	int r = helper_expect(h, 1u << XEN_STARTED) ?: refuse_borrowed_hvm(h) ?: look_find(h, ret, err);
 
 	if (r == 0 && (ret->paused || ret->shutdown))
 		r = err_set(err, -EINVAL, "Xen can only migrate a guest that is running");
@@ -172,7 +181,7 @@ static int write_memory(struct helper *h, uint32_t id, int fd)
 int verb_save(struct helper *h)
 {
 	struct listed d = { 0 };
-	int fd = open_memory(h, O_WRONLY), r = fd < 0 ? fd : verb_cont(h);
+	int fd = open_memory(h, O_WRONLY), r = fd < 0 ? fd : refuse_borrowed_hvm(h) ?: verb_cont(h);
 
 	r = r ?: look_find(h, &d, &h->status.err);
 	if (r == 0 && (write_memory(h, d.id, fd) ?: helper_set_phase(h, XEN_SENT)) < 0)

@@ -15,7 +15,7 @@ struct valve_name valve_name(const struct id *uuid, const char *last)
 	return name;
 }
 
-static struct valve_name name_at(const struct helper *h, unsigned slot)
+struct valve_name valve_at(const struct helper *h, unsigned slot)
 {
 	char number[12];
 
@@ -41,7 +41,7 @@ int valves_open(struct helper *h, const struct xen_record *record, struct machin
 	snprintf(ret->vnc, sizeof(ret->vnc), "%s/../consoles/%s." XEN_SCREEN, h->files.dir,
 		 id_text(&h->files.uuid, uuid));
 	for (size_t i = 0; r == 0 && (drive = spec_volume(record->spec, i)); i++)
-		r = HOST(h, valve_open, name_at(h, drive->at.slot).text,
+		r = HOST(h, valve_open, valve_at(h, drive->at.slot).text,
 			 record->paths[drive->at.slot], drive->readonly,
 			 ret->devices[drive->at.slot], &h->status.err);
 	return r;
@@ -65,14 +65,31 @@ int valves_act(struct helper *h, enum valve_act act, struct err *ret_err)
 	return r;
 }
 
+int valves_drop_snapshots(struct helper *h)
+{
+	struct err *err = &h->status.err;
+	const struct spec_disk *drive;
+	int r = 0;
+
+	for (size_t i = 0; r == 0 && (drive = spec_volume(h->record.spec, i)); i++) {
+		char name[VALVE_NAME_MAX + sizeof(SNAPSHOT_SUFFIX)];
+
+		snprintf(name, sizeof(name), "%s" SNAPSHOT_SUFFIX,
+			 valve_at(h, drive->at.slot).text);
+		r = HOST(h, valve_act, name, VALVE_CUT, err)
+			    ?: HOST(h, valve_act, name, VALVE_REMOVE, err);
+	}
+	return r;
+}
+
 static int close_unused(struct helper *h, const struct machine *m)
 {
 	int r = 0;
 
 	for (unsigned slot = 0; r == 0 && slot < SPEC_DRIVES_MAX; slot++)
 		if (!m->devices[slot][0])
-			r = HOST(h, valve_act, name_at(h, slot).text, VALVE_CUT, &h->status.err)
-				    ?: HOST(h, valve_act, name_at(h, slot).text, VALVE_REMOVE,
+			r = HOST(h, valve_act, valve_at(h, slot).text, VALVE_CUT, &h->status.err)
+				    ?: HOST(h, valve_act, valve_at(h, slot).text, VALVE_REMOVE,
 					    &h->status.err);
 	return r;
 }
@@ -85,14 +102,15 @@ int verb_change(struct helper *h)
 	struct machine m;
 	int r = helper_expect(h, 1u << XEN_STARTED) ?: xen_record_in(h->order, &to, err);
 
-	r = r ?: look_find(h, &d, err) ?: valves_open(h, &to, &m);
+	r = r ?: look_find(h, &d, err) ?: valves_drop_snapshots(h) ?: valves_open(h, &to, &m);
 	return r ?: HOST(h, change, d.id, &m, err) ?: close_unused(h, &m);
 }
 
+/* The new table would pass a snapshot by. */
 int verb_resize(struct helper *h)
 {
-	return helper_expect(h, 1u << XEN_CREATED | 1u << XEN_STARTED)
+	return helper_expect(h, 1u << XEN_CREATED | 1u << XEN_STARTED) ?: valves_drop_snapshots(h)
 		       ?: HOST(h, valve_grow,
-			       name_at(h, (unsigned)jsonr_u64(h->order, "slot")).text,
+			       valve_at(h, (unsigned)jsonr_u64(h->order, "slot")).text,
 			       jsonr_u64(h->order, "bytes"), &h->status.err);
 }

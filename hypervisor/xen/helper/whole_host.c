@@ -4,6 +4,7 @@
 
 #include "base/clock.h"
 #include "base/resident.h"
+#include "hypervisor/slice.h"
 
 #include <stdio.h>
 #include <sys/socket.h>
@@ -12,28 +13,12 @@
 #define WATCH_US  (200 * US_PER_MS)
 #define REPEAT_US (2 * US_PER_S)
 
-static struct xen_files files_of(const char *dir, const struct listed *d)
-{
-	struct xen_files f = { .uuid = d->uuid };
-
-	STRCPY(f.dir, dir);
-	return f;
-}
-
-static bool has_phase(const char *dir, const struct listed *d)
-{
-	struct xen_files f = files_of(dir, d);
-
-	return access(xen_file(&f, XEN_PHASE).text, F_OK) == 0;
-}
-
 static int fail(const struct err *err)
 {
 	fprintf(stderr, "%s\n", err->text);
 	return 1;
 }
 
-/* Domains of other tools count as used memory. */
 int serve_facts(const struct host *host, const char *dir)
 {
 	_cleanup_(buf_free) struct buf offers = { 0 };
@@ -43,12 +28,12 @@ int serve_facts(const struct host *host, const char *dir)
 	const struct listed *d;
 	struct err err;
 
+	(void)dir;
 	if (host->ops->facts(host->h, &facts, &offers, &err) < 0 ||
 	    host->ops->list(host->h, &all, &err) < 0)
 		return fail(&err);
 	vec_each(d, &all)
-		if (has_phase(dir, d))
-			facts.free_mib += d->memory_bytes >> 20;
+		facts.free_mib += d->memory_bytes >> 20;
 	vec_free(&all);
 	json = json_pack("{s:I, s:I, s:s, s:b, s:b}", "memory_mib", (json_int_t)facts.free_mib,
 			 "cpus", (json_int_t)facts.cpus, "offers", buf_cstr(&offers), "nested",
@@ -56,20 +41,26 @@ int serve_facts(const struct host *host, const char *dir)
 	return json_dumpf(json, stdout, JSON_COMPACT) < 0 || puts("") < 0;
 }
 
-static json_t *signs(const struct host *host, struct err *ret_err)
+static json_t *signs(const domain_list *all)
 {
 	char uuid[ID_TEXT_SIZE], sign[XEN_SIGN_MAX];
-	domain_list all = { 0 };
+	json_t *json = json_object();
 	const struct listed *d;
-	json_t *json = host->ops->list(host->h, &all, ret_err) < 0 ? NULL : json_object();
 
-	vec_each(d, &all) {
+	vec_each(d, all) {
 		look_sign(d, sign);
 		if (!d->dying)
 			json_object_set_new(json, id_text(&d->uuid, uuid), json_string(sign));
 	}
-	vec_free(&all);
 	return json;
+}
+
+static bool tell(const struct host *host, const char *dir, const domain_list *all)
+{
+	json_auto_t *line = signs(all);
+
+	strays_describe(host, dir, all, line);
+	return json_dumpf(line, stdout, JSON_COMPACT) == 0 && puts("") >= 0 && fflush(stdout) == 0;
 }
 
 /* The list is cheap. Xen's events are not told again after a cancelled suspend. */
@@ -77,23 +68,22 @@ int serve_watch(const struct host *host, const char *dir)
 {
 	json_auto_t *told = NULL;
 	struct mono told_at = { 0 };
-	struct err err;
+	domain_list all = { 0 };
+	struct err err = { 0 };
 
-	(void)dir;
-	for (;; usleep(WATCH_US)) {
-		json_auto_t *now = signs(host, &err);
+	for (; host->ops->list(host->h, &all, &err) == 0; vec_clear(&all), usleep(WATCH_US)) {
+		json_auto_t *now = signs(&all);
 
-		if (!now)
-			return fail(&err);
 		if (json_equal(now, told) && mono_diff_us(clock_now(), told_at) < REPEAT_US)
 			continue;
-		if (json_dumpf(now, stdout, JSON_COMPACT) < 0 || puts("") < 0 ||
-		    fflush(stdout) != 0)
-			return 1;
+		if (!tell(host, dir, &all))
+			break;
 		json_decref(told);
 		told = json_incref(now);
 		told_at = clock_now();
 	}
+	vec_free(&all);
+	return fail(&err);
 }
 
 static bool has_valve(const valve_list *valves, const struct listed *d)
@@ -115,12 +105,12 @@ static int pause_ours(const struct host *host, const char *dir, const valve_list
 	int r = host->ops->list(host->h, &all, ret_err);
 
 	vec_each(d, &all) {
-		struct xen_files f = files_of(dir, d);
+		struct xen_files f = xen_files_at(dir, &d->uuid);
 
 		if (d->dying || d->paused || !has_valve(valves, d))
 			continue;
-		mark_set(&f,
-			 NULL); /* without it the guest stays paused after a thaw, which is safe */
+		/* Without the mark the guest stays paused after a thaw, which is safe. */
+		xen_file_touch(&f, SLICE_MARK, NULL);
 		r = host->ops->pause(host->h, d->id, ret_err) ?: r;
 	}
 	vec_free(&all);

@@ -39,7 +39,7 @@ static int change_disks(struct real *r, uint32_t id, const struct machine *m)
 		drive = drive_named(m, has[i].vdev);
 		if (drive)
 			present[drive->at.slot] = true;
-		else
+		else if (!has[i].is_cdrom) /* xl may have given it an empty drive */
 			rc = libxl_device_disk_safe_remove(r->libxl, id, &has[i], NULL);
 	}
 	libxl_device_disk_list_free(has, n);

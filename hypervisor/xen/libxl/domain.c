@@ -88,6 +88,23 @@ static int move_device_model(struct real *r, uint32_t id, const char *cgroup, st
 	return 0;
 }
 
+/* cloud-init prefers this to its seed, so a clone is another instance. hvmloader reads it at boot. */
+static int put_serial(struct real *r, uint32_t id, const struct guest_spec *spec,
+		      struct err *ret_err)
+{
+	_cleanup_(buf_free) struct buf serial = { 0 };
+	char path[96];
+
+	if (!spec->cloud_init)
+		return 0;
+	spec_cloud_serial(spec, &serial);
+	snprintf(path, sizeof(path), "/local/domain/%u/bios-strings/system-serial-number", id);
+	if (!real_store(r, NULL) ||
+	    !xs_write(r->store, XBT_NULL, path, serial.data, (unsigned)serial.len))
+		return err_set(ret_err, -EIO, "cannot write to xenstore");
+	return 0;
+}
+
 static int create(void *h, const struct machine *m, int stream, struct err *ret_err)
 {
 	_cleanup_(libxl_domain_restore_params_dispose) libxl_domain_restore_params how = { 0 };
@@ -103,7 +120,7 @@ static int create(void *h, const struct machine *m, int stream, struct err *ret_
 	r = stream < 0
 		    ? libxl_domain_create_new(ctx, &config, &id, NULL, NULL)
 		    : libxl_domain_create_restore(ctx, &config, &id, stream, -1, &how, NULL, NULL);
-	return real_result(h, r, ret_err) ?: move_device_model(h, id, m->cgroup, ret_err);
+	return real_result(h, r, ret_err) ?: move_device_model(h, id, m->cgroup, ret_err) ?: put_serial(h, id, m->spec, ret_err);
 }
 
 /* Only a device model needs libxl for this, and a migrated guest is waiting. */
@@ -174,6 +191,24 @@ static int resume(void *h, uint32_t id, struct err *ret_err)
 	return ctx ? real_result(h, libxl_domain_resume(ctx, id, 1, NULL), ret_err) : -EIO;
 }
 
+static void name(void *h, uint32_t id, char *ret, size_t size)
+{
+	_cleanup_(mem_freep) char *text = real_read(h, id, "name");
+
+	mem_strcpy(ret, size, text ?: "");
+}
+
+static int inherit(void *h, uint32_t id, const char *cgroup, struct err *ret_err)
+{
+	char text[SPEC_NAME_MAX];
+	int r = move_device_model(h, id, cgroup, ret_err);
+
+	name(h, id, text, sizeof(text));
+	if (r == 0)
+		monitor_end(id, text);
+	return r;
+}
+
 /* libxl lets a guest write none of these keys. */
 static void console(void *h, uint32_t id, char *ret, size_t size)
 {
@@ -195,10 +230,17 @@ const struct host_ops real_ops = {
 	.suspend = suspend,
 	.resume = resume,
 	.change = real_change,
+	.name = name,
 	.console = console,
 	.usage = real_usage,
+	.describe = real_describe,
+	.lend = real_lend,
+	.compare = real_compare,
+	.inherit = inherit,
 	.valves = real_valves,
 	.valve_open = real_valve_open,
+	.valve_borrow = real_valve_borrow,
+	.snapshots = real_snapshots,
 	.valve_act = real_valve_act,
 	.valve_grow = real_valve_grow,
 };

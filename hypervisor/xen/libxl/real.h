@@ -44,6 +44,21 @@ int config_weight(const struct guest_spec *spec);
 /* change.c */
 int real_change(void *h, uint32_t id, const struct machine *m, struct err *ret_err);
 
+/* stray.c */
+int real_describe(void *h, uint32_t id, struct buf *ret, struct err *ret_err);
+int real_lend(void *h, uint32_t id, struct err *ret_err);
+int real_compare(void *h, uint32_t id, const struct xen_record *record, struct err *ret_err);
+
+/* cfg.c: @paths has one for each disk; "" leaves it out. */
+void cfg_write(const libxl_domain_config *c, const char *const *paths, struct buf *out);
+
+/* monitor.c: the xl processes that wait for a domain's end. -EBUSY: the domain of one is not known. */
+int monitor_check(struct err *ret_err);
+void monitor_end(uint32_t id, const char *name);
+
+/* snapshot.c */
+int real_snapshots(void *h, struct snapshot *v, size_t n, struct err *ret_err);
+
 /* facts.c */
 int real_facts(void *h, struct host_facts *ret, struct buf *offers, struct err *ret_err);
 void real_usage(void *h, uint32_t id, struct usage *ret);
@@ -52,6 +67,7 @@ void real_usage(void *h, uint32_t id, struct usage *ret);
 int real_valves(void *h, valve_list *ret, struct err *ret_err);
 int real_valve_open(void *h, const char *name, const char *path, bool readonly,
 		    char ret_device[static DEVICE_MAX], struct err *ret_err);
+int real_valve_borrow(void *h, const char *name, const char *path, struct err *ret_err);
 int real_valve_act(void *h, const char *name, enum valve_act act, struct err *ret_err);
 int real_valve_grow(void *h, const char *name, uint64_t bytes, struct err *ret_err);
 

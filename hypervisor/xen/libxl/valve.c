@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Valves, by libdevmapper: one linear table over a block device, or over a file's loop device. */
-#include "real.h"
+#include "valve.h"
 
 #include <fcntl.h>
-#include <libdevmapper.h>
 #include <linux/fs.h>
 #include <linux/loop.h>
 #include <linux/major.h>
@@ -14,21 +13,8 @@
 #include <sys/sysmacros.h>
 #include <unistd.h>
 
-#define SECTOR     512
 #define LOOP_TRIES 20
-
-/* What the kernel has of a valve. */
-struct shown {
-	struct dm_info info;
-	uint64_t sectors;
-	char below[32]; /* MAJOR:MINOR; "": it is cut */
-};
-
-struct table {
-	uint64_t sectors;
-	const char *below; /* NULL: the target error */
-	bool readonly;
-};
+#define BORROWED   "DOMUS-BORROWED-" /* begins the UUID of a borrowed valve */
 
 static void task_free(struct dm_task **t)
 {
@@ -36,13 +22,7 @@ static void task_free(struct dm_task **t)
 		dm_task_destroy(*t);
 }
 
-static void fd_close(const int *fd)
-{
-	if (*fd >= 0)
-		close(*fd);
-}
-
-static int failed(const char *name, const char *what, struct err *ret_err)
+int valve_failed(const char *name, const char *what, struct err *ret_err)
 {
 	return err_set(ret_err, -EIO, "device-mapper cannot %s %s", what, name);
 }
@@ -72,7 +52,7 @@ static bool run_quietly(struct dm_task *t)
 	       dm_task_run(t);
 }
 
-static int show(const char *name, struct shown *ret, struct err *ret_err)
+int valve_show(const char *name, struct shown *ret, struct err *ret_err)
 {
 	_cleanup_(task_free) struct dm_task *info = task_new(DM_DEVICE_INFO, name);
 	_cleanup_(task_free) struct dm_task *t = task_new(DM_DEVICE_TABLE, name);
@@ -85,23 +65,67 @@ static int show(const char *name, struct shown *ret, struct err *ret_err)
 		return 0;
 	*ret = (struct shown){ 0 };
 	if (!t || !dm_task_run(t) || !dm_task_get_info(t, &ret->info))
-		return t && dm_task_get_errno(t) == ENXIO ? 0 : failed(name, "show", ret_err);
+		return t && dm_task_get_errno(t) == ENXIO ? 0 : valve_failed(name, "show", ret_err);
 	dm_get_next_target(t, NULL, &start, &ret->sectors, &type, &params);
 	if (type && strcmp(type, "error") != 0)
 		snprintf(ret->below, sizeof(ret->below), "%.*s", (int)strcspn(params, " "), params);
+	ret->is_origin = type && !strcmp(type, "snapshot-origin");
+	ret->is_borrowed = !strncmp(dm_task_get_uuid(t) ?: "", BORROWED, strlen(BORROWED));
 	return 0;
 }
 
-static bool put_table(int type, const char *name, const struct table *table)
+bool device_mapper_name(const char *number, char ret[static DM_NAME_SIZE])
+{
+	char path[64];
+	FILE *file;
+	bool has;
+
+	snprintf(path, sizeof(path), "/sys/dev/block/%s/dm/name", number);
+	file = fopen(path, "re");
+	has = file && fgets(ret, DM_NAME_SIZE, file);
+	if (file)
+		fclose(file);
+	ret[has ? strcspn(ret, "\n") : 0] = '\0';
+	return has;
+}
+
+/* As valve_show, but of the device that a borrowed valve stands for. */
+static int show_acting(const char *name, char ret_name[static DM_NAME_SIZE], struct shown *ret,
+		       struct err *ret_err)
+{
+	int r = valve_show(name, ret, ret_err);
+
+	mem_strcpy(ret_name, DM_NAME_SIZE, name);
+	if (r < 0 || !ret->is_borrowed)
+		return r;
+	if (!device_mapper_name(ret->below, ret_name))
+		return valve_failed(name, "find the device of", ret_err);
+	return valve_show(ret_name, ret, ret_err);
+}
+
+bool valve_put_table(int type, const char *name, const struct table *table)
 {
 	_cleanup_(task_free) struct dm_task *t = task_new(type, name);
-	char params[48];
 
-	snprintf(params, sizeof(params), "%s 0", table->below ?: "");
 	return t && (!table->readonly || dm_task_set_ro(t)) &&
-	       dm_task_add_target(t, 0, table->sectors ?: 1, table->below ? "linear" : "error",
-				  table->below ? params : "") &&
+	       (!table->uuid || dm_task_set_uuid(t, table->uuid)) &&
+	       dm_task_add_target(t, 0, table->sectors ?: 1, table->target, table->params) &&
 	       (type == DM_DEVICE_CREATE ? run_quietly(t) : dm_task_run(t));
+}
+
+static struct table linear(const char *below, uint64_t sectors, bool readonly)
+{
+	struct table table = { .sectors = sectors, .target = "linear", .readonly = readonly };
+
+	snprintf(table.params, sizeof(table.params), "%s 0", below);
+	return table;
+}
+
+bool valve_remove_later(const char *name)
+{
+	_cleanup_(task_free) struct dm_task *t = task_new(DM_DEVICE_REMOVE, name);
+
+	return t && dm_task_deferred_remove(t) && run_quietly(t);
 }
 
 /* dom0 has mounted nothing of it, so there is no file system to freeze. */
@@ -123,29 +147,41 @@ static bool resume(const char *name, const struct shown *s)
 /* The resume suspends it first, and then switches to the new table. */
 static bool cut(const char *name, const struct shown *s)
 {
-	const struct table error = { s->sectors, NULL, s->info.read_only };
+	const struct table error = { .sectors = s->sectors,
+				     .target = "error",
+				     .readonly = s->info.read_only };
 
 	if (!s->below[0] && !s->info.suspended)
 		return true;
-	return put_table(DM_DEVICE_RELOAD, name, &error) && resume(name, s);
+	return valve_put_table(DM_DEVICE_RELOAD, name, &error) && resume(name, s);
 }
 
 /* A zombie's blkback may keep it open for ever. */
 static bool remove_valve(const char *name, const struct shown *s)
 {
 	_cleanup_(task_free) struct dm_task *rename = task_new(DM_DEVICE_RENAME, name);
-	_cleanup_(task_free) struct dm_task *t = NULL;
 	char dead[VALVE_NAME_MAX];
 
 	snprintf(dead, sizeof(dead), "domus-dead-%u", s->info.minor);
 	if (s->info.open_count &&
 	    !(rename && dm_task_set_newname(rename, dead) && run_quietly(rename)))
 		return false;
-	t = task_new(DM_DEVICE_REMOVE, s->info.open_count ? dead : name);
-	return t && dm_task_deferred_remove(t) && run_quietly(t);
+	return valve_remove_later(s->info.open_count ? dead : name);
 }
 
-static void name_device(const struct shown *s, char ret[static DEVICE_MAX])
+static bool make_linear(const char *name, const struct shown *s, uint64_t sectors)
+{
+	struct table table = linear(s->below, sectors, s->info.read_only);
+
+	return valve_put_table(DM_DEVICE_RELOAD, name, &table) && resume(name, s);
+}
+
+static bool make_plain(const char *name, const struct shown *s)
+{
+	return !s->is_origin || s->info.suspended || make_linear(name, s, s->sectors);
+}
+
+void valve_device(const struct shown *s, char ret[static DEVICE_MAX])
 {
 	snprintf(ret, DEVICE_MAX, "/dev/dm-%u", s->info.minor);
 }
@@ -156,7 +192,7 @@ static bool forget(const char *name, const struct shown *s)
 	_cleanup_(fd_close) int fd = -1;
 
 	(void)name;
-	name_device(s, device);
+	valve_device(s, device);
 	fd = open(device, O_RDONLY | O_CLOEXEC);
 	return fd >= 0 && ioctl(fd, BLKFLSBUF) == 0;
 }
@@ -172,15 +208,18 @@ int real_valve_act(void *h, const char *name, enum valve_act act, struct err *re
 		[VALVE_CUT] = { "cut off", cut },
 		[VALVE_REMOVE] = { "remove", remove_valve },
 		[VALVE_FORGET] = { "drop the cache of", forget },
+		[VALVE_PLAIN] = { "reload", make_plain },
 	};
+	char acting[DM_NAME_SIZE];
 	struct shown s;
-	int r = show(name, &s, ret_err);
+	int r = act == VALVE_REMOVE ? valve_show(name, &s, ret_err)
+				    : show_acting(name, acting, &s, ret_err);
 
 	(void)h;
-	if (r < 0 || !s.info.exists || acts[act].run(name, &s))
+	if (r < 0 || !s.info.exists || acts[act].run(act == VALVE_REMOVE ? name : acting, &s))
 		return r;
-	r = show(name, &s, ret_err); /* another run may have removed it meanwhile */
-	return r < 0 || !s.info.exists ? r : failed(name, acts[act].verb, ret_err);
+	r = valve_show(name, &s, ret_err); /* another run may have removed it meanwhile */
+	return r < 0 || !s.info.exists ? r : valve_failed(name, acts[act].verb, ret_err);
 }
 
 int real_valves(void *h, valve_list *ret, struct err *ret_err)
@@ -195,9 +234,10 @@ int real_valves(void *h, valve_list *ret, struct err *ret_err)
 	     n = n->next ? (struct dm_names *)((char *)n + n->next) : NULL) {
 		struct shown s = { 0 };
 		struct valve v = { 0 };
+		char acting[DM_NAME_SIZE];
 
 		if (xen_valve_owner(n->name, &owner) && STRCPY(v.name, n->name) == 0)
-			r = show(n->name, &s, ret_err);
+			r = show_acting(n->name, acting, &s, ret_err);
 		v.suspended = s.info.suspended;
 		v.cut = !s.below[0];
 		if (s.info.exists)
@@ -207,7 +247,7 @@ int real_valves(void *h, valve_list *ret, struct err *ret_err)
 }
 
 /* Another program may take the free device first. */
-static int attach_loop(const struct loop_config *config)
+int loop_attach(const struct loop_config *config)
 {
 	_cleanup_(fd_close) int control = open("/dev/loop-control", O_RDWR | O_CLOEXEC);
 	char path[32];
@@ -235,7 +275,7 @@ static int open_loop(const char *path, bool readonly, struct err *ret_err)
 				      .block_size = SECTOR,
 				      .info.lo_flags = LO_FLAGS_AUTOCLEAR | LO_FLAGS_DIRECT_IO |
 						       (readonly ? LO_FLAGS_READ_ONLY : 0) };
-	int fd = file < 0 ? -1 : attach_loop(&config);
+	int fd = file < 0 ? -1 : loop_attach(&config);
 
 	if (fd < 0)
 		return err_set(ret_err, -EIO, "%s gets no loop device: %s", path, strerror(errno));
@@ -258,10 +298,12 @@ static int open_below(const char *path, bool readonly, struct err *ret_err)
 	return fd >= 0 ? fd : err_set(ret_err, -EIO, "%s: %s", path, strerror(errno));
 }
 
-static int make(const char *name, const char *path, bool readonly, struct err *ret_err)
+/* @uuid may be NULL. */
+static int make(const char *name, const char *uuid, const char *path, bool readonly,
+		struct err *ret_err)
 {
 	_cleanup_(fd_close) int fd = path ? open_below(path, readonly, ret_err) : -1;
-	struct table table = { .readonly = readonly };
+	struct table table = { .target = "error", .readonly = readonly };
 	uint64_t bytes = 0;
 	char below[32];
 	struct stat st;
@@ -272,10 +314,12 @@ static int make(const char *name, const char *path, bool readonly, struct err *r
 		if (fstat(fd, &st) < 0 || ioctl(fd, BLKGETSIZE64, &bytes) < 0)
 			return err_set(ret_err, -EIO, "%s is no block device", path);
 		snprintf(below, sizeof(below), "%u:%u", major(st.st_rdev), minor(st.st_rdev));
-		table.below = below;
-		table.sectors = bytes / SECTOR;
+		table = linear(below, bytes / SECTOR, readonly);
 	}
-	return put_table(DM_DEVICE_CREATE, name, &table) ? 0 : failed(name, "create", ret_err);
+	table.uuid = uuid;
+	return valve_put_table(DM_DEVICE_CREATE, name, &table)
+		       ? 0
+		       : valve_failed(name, "create", ret_err);
 }
 
 /* One that an interrupted removal has cut is made anew. */
@@ -283,14 +327,25 @@ int real_valve_open(void *h, const char *name, const char *path, bool readonly,
 		    char ret_device[static DEVICE_MAX], struct err *ret_err)
 {
 	struct shown s;
-	int r = show(name, &s, ret_err);
+	int r = valve_show(name, &s, ret_err);
 
 	if (r == 0 && s.info.exists && path && !s.below[0])
-		r = real_valve_act(h, name, VALVE_REMOVE, ret_err) ?: show(name, &s, ret_err);
+		r = real_valve_act(h, name, VALVE_REMOVE, ret_err) ?: valve_show(name, &s, ret_err);
 	if (r == 0 && !s.info.exists)
-		r = make(name, path, readonly, ret_err) ?: show(name, &s, ret_err);
-	name_device(&s, ret_device);
+		r = make(name, NULL, path, readonly, ret_err) ?: valve_show(name, &s, ret_err);
+	valve_device(&s, ret_device);
 	return r;
+}
+
+int real_valve_borrow(void *h, const char *name, const char *path, struct err *ret_err)
+{
+	char uuid[sizeof(BORROWED) + VALVE_NAME_MAX];
+	struct shown s;
+	int r = valve_show(name, &s, ret_err);
+
+	(void)h;
+	snprintf(uuid, sizeof(uuid), BORROWED "%s", name);
+	return r < 0 || s.info.exists ? r : make(name, uuid, path, true, ret_err);
 }
 
 int real_valve_grow(void *h, const char *name, uint64_t bytes, struct err *ret_err)
@@ -298,19 +353,15 @@ int real_valve_grow(void *h, const char *name, uint64_t bytes, struct err *ret_e
 	_cleanup_(fd_close) int loop = -1;
 	char path[48], *after_major;
 	struct shown s;
-	int r = show(name, &s, ret_err);
+	int r = valve_show(name, &s, ret_err);
 
 	(void)h;
 	if (r < 0 || !s.below[0])
-		return r ?: failed(name, "find", ret_err);
+		return r ?: valve_failed(name, "find", ret_err);
 	if (strtoul(s.below, &after_major, 10) == LOOP_MAJOR) {
 		snprintf(path, sizeof(path), "/dev/block/%s", s.below);
 		loop = open(path, O_RDONLY | O_CLOEXEC);
 		ioctl(loop, LOOP_SET_CAPACITY);
 	}
-	if (put_table(DM_DEVICE_RELOAD, name,
-		      &(struct table){ bytes / SECTOR, s.below, s.info.read_only }) &&
-	    resume(name, &s))
-		return 0;
-	return failed(name, "grow", ret_err);
+	return make_linear(name, &s, bytes / SECTOR) ? 0 : valve_failed(name, "grow", ret_err);
 }
