@@ -85,12 +85,20 @@ torture:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) $(PYTHON) tests/lab/torture.py $(or $(ROUNDS),200) $(or $(SEED),1)
 
-#	make check-xen [K=word]		real Xen on emulated hosts; it needs an otherwise idle machine
+#	make check-xen [K=word]		real Xen on emulated hosts; these three need an otherwise idle machine
+#	make demo-xen			a domU starts, migrates, and survives its host's crash
+#	make bench-xen [RUNS=3]		beside xl
 XEN_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-dm domus-keep domus-guardd domus-setup domus-xen domus-xen-hotplug) \
 	$(B)/guest/vmlinux $(B)/guest/domu.img $(B)/guest/stamp
-.PHONY: check-xen
-check-xen:
+.PHONY: xen-lab check-xen demo-xen bench-xen
+IN_XEN_LAB = BUILD=$(abspath $(B)) VM_PROGRAMS='$(XEN_PROGRAMS)' RUNS=$(RUNS) $(PYTHON) -B
+xen-lab:
 	@packaging/deps.sh install vm
-	+@$(MAKE) -s --no-print-directory $(XEN_PROGRAMS)
-	@BUILD=$(abspath $(B)) VM_PROGRAMS='$(XEN_PROGRAMS)' $(PYTHON) -m pytest -q -p no:cacheprovider \
-		--basetemp=$(abspath $(B))/pytest-xen $(if $K,-k "$K") tests/lab/xenlab_host.py tests/lab/xenlab_pair.py
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS) $(XEN_PROGRAMS)
+check-xen: xen-lab
+	@$(IN_XEN_LAB) -m pytest -q -p no:cacheprovider --basetemp=$(abspath $(B))/pytest-xen $(if $K,-k "$K") \
+		tests/lab/xenlab_host.py tests/lab/xenlab_pair.py tests/lab/xenlab_trixie.py
+demo-xen: xen-lab
+	@$(IN_XEN_LAB) tests/lab/xenlab_demo.py
+bench-xen: xen-lab
+	@$(IN_XEN_LAB) tests/bench/bench_xen.py

@@ -66,11 +66,11 @@ def run(*command: object) -> None:
         sys.exit(f"{done.stdout[-4000:]}\nvmlab_image: {command[0]} failed with status {done.returncode}")
 
 
-def make_debian(root: Path, packages: tuple[str, ...]) -> None:
+def make_debian(root: Path, packages: tuple[str, ...], suite: str) -> None:
     """The packages, unpacked and configured; no daemon may start meanwhile."""
     policy = 'printf "#!/bin/sh\\nexit 101\\n" >"$1/usr/sbin/policy-rc.d" && chmod 755 "$1/usr/sbin/policy-rc.d"'
     run("mmdebstrap", "--quiet", "--mode=root", "--variant=minbase", f"--include={','.join(packages)}", '--aptopt=APT::Install-Recommends "false"',
-        *(f"--dpkgopt={option}" for option in DPKG_OPTIONS), f'--setup-hook=mkdir -p "$1/usr/sbin" && {policy}', SUITE, root)
+        *(f"--dpkgopt={option}" for option in DPKG_OPTIONS), f'--setup-hook=mkdir -p "$1/usr/sbin" && {policy}', suite, root)
 
 
 def add_modules(fetched: Path, root: Path, modules: tuple[str, ...]) -> None:
@@ -94,11 +94,11 @@ def add_own(root: Path) -> None:
     shutil.rmtree(root / "var/lib/apt/lists", ignore_errors=True)
 
 
-def make(work: Path, out: Path, packages: tuple[str, ...] = PACKAGES, modules: tuple[str, ...] = MODULES) -> None:
+def make(work: Path, out: Path, packages: tuple[str, ...] = PACKAGES, modules: tuple[str, ...] = MODULES, suite: str = SUITE) -> None:
     """Makes the kernel, the initramfs and the root disk in @out."""
     root, fetched = work / "debian", work / "kernel"
     say("Debian: packages")
-    make_debian(root, packages)
+    make_debian(root, packages, suite)
     say("its kernel")
     kernel.fetch(fetched, KERNEL)
     kernel.vmlinux(fetched, out / "vmlinux")

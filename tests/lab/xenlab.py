@@ -67,20 +67,26 @@ class XenMachine(Machine):
         self.sh(XEN_SERVICES + BRIDGE.replace(" kvm_amd", ""))
 
 
+def built() -> tuple[Path, ...]:
+    """The programs and the guest that make has named."""
+    return tuple(map(Path, os.environ["VM_PROGRAMS"].split()))
+
+
 class XenLab(VmLab):
-    """The programs are those of VM_PROGRAMS."""
+    """Hosts that are cabled to each other."""
 
     machine = XenMachine
 
-    def __init__(self, build: Path) -> None:
-        super().__init__(build, "xen", tuple(map(Path, os.environ["VM_PROGRAMS"].split())), (512,), MEMORY_MIB, CPU,
-                         xenlab_image.get(build / "cache/xenlab"))
+    def __init__(self, build: Path, programs: tuple[Path, ...] = (), image: Path | None = None) -> None:
+        super().__init__(build, "xen", programs or built(), (512,), MEMORY_MIB, CPU, image or xenlab_image.get(build / "cache/xenlab"))
+        self.record_at = -1
 
     def record(self) -> Record:
         """Of the guest on the LUN's first volume; zeros before its first write."""
         with open(self.luns[0], "rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as lun:
-            at = lun.find(MAGIC, 0, 32 << 20)
-            return Record(*struct.unpack_from("<4Q", lun, at + len(MAGIC))) if at >= 0 else Record(0, 0, 0, 0)
+            if self.record_at < 0:
+                self.record_at = lun.find(MAGIC, 0, 32 << 20)
+            return Record(*struct.unpack_from("<4Q", lun, self.record_at + len(MAGIC))) if self.record_at >= 0 else Record(0, 0, 0, 0)
 
     def counts(self) -> Record:
         """Waits until the guest writes."""
@@ -121,9 +127,16 @@ def define(machine: Machine, name: str, **keys: object) -> None:
     machine.sh(f"printf %s {shlex.quote(json.dumps(spec))} | /opt/domus guest define -")
 
 
-def slow_down(machine: Machine, volume: str) -> None:
-    """From now on each write takes DELAY_S below the valve, so that one is nearly always under way."""
-    slow = f"s/linear \\(.*\\)/delay \\1 0 \\1 {DELAY_S * 1000}/"
+def start_by_xl(machine: Machine, name: str, volume: str, more: str = "") -> None:
+    """The same guest, as a site without Domus runs it. Its file is /etc/xen/NAME.cfg."""
+    cfg = (f"name = '{name}'\ntype = 'pvh'\nmemory = 128\nkernel = '/opt/vmlinux'\nramdisk = '/opt/domu.img'\n"
+           f"extra = '{GUEST_ARGUMENTS}'\ntsc_mode = 'native'\ndisk = ['/dev/vg0/{volume},raw,xvda,rw']\nvif = ['bridge=br0']\n{more}")
+    machine.sh(f"printf %s {shlex.quote(cfg)} >/etc/xen/{name}.cfg; lvchange -ay vg0/{volume} && xl create -q /etc/xen/{name}.cfg")
+
+
+def slow_down(machine: Machine, volume: str, seconds: int = DELAY_S) -> None:
+    """From now on each write takes so long below the valve, so that one is nearly always under way."""
+    slow = f"s/linear \\(.*\\)/delay \\1 0 \\1 {seconds * 1000}/"
     machine.sh(f"dmsetup table vg0-{volume} | sed '{slow}' | dmsetup reload vg0-{volume} && dmsetup resume vg0-{volume}")
 
 

@@ -11,7 +11,7 @@ from guardkit import STILL
 from labproc import wait_for
 from vmlab_guard import GUARDD, order
 from vmlab_product import ORDER_S, domus, start_agent
-from xenlab import DELAY_S, XenLab, define, form, slow_down, tell
+from xenlab import DELAY_S, XenLab, define, form, slow_down, start_by_xl, tell
 
 LEFT = "xl list | sed 1,2d; dmsetup ls | grep domus- ; losetup -a; ls /run/domus/guests"
 
@@ -109,14 +109,67 @@ def test_pv_on_a_file(host):
 
 def test_hvm_boots_from_its_disk(host):
     domus(host, "volume create sector 4M")
-    define(host, "web", type="hvm", kernel=None, initrd=None, cmdline=None, memory_mib=64, disks=[{"volume": "sector"}])
+    define(host, "web", type="hvm", kernel=None, initrd=None, cmdline=None, memory_mib=64, cloud_init=True,
+           disks=[{"volume": "sector"}, {"volume": "web", "readonly": True}])
     host.sh("lvchange -ay vg0/sector && dd if=/opt/stamp of=/dev/vg0/sector conv=fsync && lvchange -an vg0/sector")
     domus(host, "guest start web")
     wait_for(lambda: re.search(r"[0-9a-fA-F]{8}", tell(host, "web", "")), ORDER_S, "it prints its counter", 2)
     assert host.sh("timeout 20 socat -u UNIX-CONNECT:$(ls /run/domus/consoles/*.vnc),readbytes=3 -") == "RFB"
     assert host.sh("cat /sys/fs/cgroup/domus-guests/*.model/cgroup.procs").split()
+    assert host.sh("xenstore-read /local/domain/$(xl domid web)/bios-strings/system-serial-number").endswith(";h=web\n")
     domus(host, "guest pause web")
     domus(host, "guest resume web")
+
+
+def test_a_running_guest_is_backed_up(host):
+    define(host, "web")
+    domus(host, "guest start web")
+    before = host.lab.counts()
+    host.sh("mkdir -p /srv/backup")
+    domus(host, "backup create web --to /srv/backup")
+    after = host.lab.counts()
+    assert after[1:] == before[1:] and "snapshot" not in host.sh("dmsetup table") and not host.sh("losetup -a")
+    host.sh("qemu-img convert /srv/backup/web/*/disk0.qcow2 /run/copy")
+    assert before.count <= int(host.sh("od -An -j8 -N8 -tu8 /run/copy; rm /run/copy")) < after.count
+
+
+def test_a_backup_whose_snapshot_overflows_fails_alone(host):
+    define(host, "web")
+    domus(host, "guest start web")
+    boot = host.lab.counts().boot
+    host.sh("mkdir -p /srv/backup /run/slow; mount -t tmpfs -o size=1M tmpfs /var/tmp; cp /usr/bin/qemu-img /run/slow\n"
+            "printf '#!/bin/sh\\ndd if=$(ls /dev/mapper/domus-xen-*-0) of=$(ls /dev/mapper/domus-xen-*-0) bs=1M skip=1 seek=1 count=2 "
+            "oflag=direct status=none; exec /run/slow/qemu-img \"$@\"' >/run/slow/busy; chmod +x /run/slow/busy\n"
+            "mount --bind /run/slow/busy /usr/bin/qemu-img")
+    said = host.run("/opt/domus backup create web --to /srv/backup; umount /usr/bin/qemu-img /var/tmp")
+    assert "more than /var/tmp can hold" in said.err
+    assert host.lab.counts()[1:] == (boot, 0, 0)
+
+
+def test_a_domain_of_xl_is_adopted(host):
+    host.run("/opt/domus guest undefine web")
+    start_by_xl(host, "web", "web")
+    boot = host.lab.counts().boot
+    assert "domain web was not started by Domus" in host.run("/opt/domus check").out
+    domus(host, "guest adopt web")
+    assert host.lab.counts()[1:] == (boot, 0, 0) and host.run("pgrep -x xl").status == 1
+    domus(host, "guest disk add web 4M")
+    domus(host, "volume resize web 16M")
+    shows(host, "disks=2 nics=1 disk_mib=16")
+    assert "reboot or migrate it once" in host.run("/opt/domus backup create web --to /srv").err
+    tell(host, "web", "reboot")
+    wait_for(lambda: host.lab.record().boot != boot, ORDER_S, "it boots again", 0.5)
+    assert host.lab.counts()[2:] == (0, 0) and "BORROWED" not in host.sh("dmsetup info -c; ls -a /dev")
+
+
+def test_no_write_of_an_adopted_domain_lands_after_a_destroy(host):
+    host.run("/opt/domus guest undefine web")
+    start_by_xl(host, "web", "web")
+    host.lab.counts()
+    domus(host, "guest adopt web")
+    slow_down(host, "web")
+    domus(host, "guest destroy web")
+    writes_no_more(host)
 
 
 def writes_no_more(host):
