@@ -161,7 +161,8 @@ bool lease_allows(const struct engine *e)
 	const struct node *self = model_node(state_model(e->state), e->node);
 	const struct guard_state *guardd = lease_guardd(e);
 
-	if (guardd && guardd->phase != GUARD_RUNS)
+	/* Until a turn has seen the thaw, the next freeze would end no fence agent. */
+	if (guardd && (guardd->phase != GUARD_RUNS || e->lease.frozen))
 		return false;
 	if (!self || !guard_proves(self))
 		return true;
