@@ -72,6 +72,7 @@ def test_each_guest_stays_with_its_hypervisor(mixed):
     assert "hypervisor:qemu" in refusal(lambda: mixed.ask("guest", "start", "kvm", "--on", "n2")).text
     assert "hypervisor:xen" in refusal(lambda: mixed.ask("guest", "migrate", "web", "n3", "--force")).text
     mixed.ask("node", "drain", "n1")
+    mixed.wait_guest("web", 30, node="n2", state="running")     # a drain ends with the hand-over
     assert domain(mixed, "n2")["memory"] == memory and domain(mixed, "n2")["runs"]
     assert mixed.guest("web")["last_move"]["total_ms"] > 0
     assert "hypervisor:xen" in mixed.node("n3").exec("domus", "plan", "fail", "n2", check=False).stdout
@@ -95,6 +96,20 @@ def test_a_file_of_xl_stays_on_xen(mixed):
     mixed.node("n1").exec("domus", "export", "site", "/srv/site")
     assert mixed.node("n1").exec("domus", "diff", "/srv/site").stdout == "no difference\n"
     assert 'type = "pv"' in mixed.node("n1").exec("domus", "guest", "export", "old", "--format", "xl").stdout
+
+
+@pytest.mark.parametrize("kind", ["vmdk", "qcow2"])
+def test_a_foreign_image_becomes_a_raw_disk(mixed, kind):
+    node = mixed.node("n1")
+    node.shell(f"cd /srv; qemu-img create -qf {kind} guest.{kind} 1M; qemu-io -c 'write -P 88 0 512' guest.{kind}")
+    name, text = {
+        "vmdk": ("web.vmx", 'config.version = "8"\nvirtualHW.version = "7"\ndisplayName = "web"\nmemsize = "32"\n'
+                 'scsi0.present = "TRUE"\nscsi0:0.present = "TRUE"\nscsi0:0.fileName = "guest.vmdk"\n'),
+        "qcow2": ("web.cfg", "name='web'\ntype='hvm'\nmemory=32\ndisk=['/srv/guest.qcow2,qcow2,hda,w']\n")}[kind]
+    (mixed.lab.folder / "srv" / name).write_text(text)
+    guest = mixed.ask("guest", "create", f"/srv/{name}", "--hypervisor", "xen", "--adopt", "--import")
+    assert guest["spec"]["type"] == "hvm" and domain(mixed, guest["node"])["runs"]
+    assert mixed.disk(guest["volumes"][0]["name"]).read_bytes().startswith(b"XXXX")
 
 
 def test_what_xen_lacks_is_refused_by_name(mixed):

@@ -2,6 +2,8 @@
  * Makes volumes of a foreign file's disks. The originals are never changed or removed. */
 #include "disk_import.h"
 
+#include "cli/guest/definition.h"
+
 #include <fcntl.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -115,9 +117,11 @@ static int make_blank(struct bring *b, struct brought *one)
 {
 	json_t *params = volume_params(&one->volume);
 
+	/* A sparse volume may be qcow2. */
 	json_object_update_new(
 		params,
-		json_pack("{s:O, s:b}", "size", json_object_get(one->source, "size"), "sparse", 1));
+		json_pack("{s:O, s:b}", "size", json_object_get(one->source, "size"), "sparse",
+			  !definition_is_xen(json_object_get(b->read, "definition"))));
 	return made_add(b->cli, &b->made, METHOD_VOLUME_CREATE, params);
 }
 

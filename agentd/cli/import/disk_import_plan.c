@@ -2,6 +2,7 @@
  * Chooses for each disk of a foreign file how it becomes a volume. */
 #include "disk_import.h"
 
+#include "cli/guest/definition.h"
 #include "spec/spec.h"
 
 #include <stdlib.h>
@@ -79,6 +80,8 @@ static const char *plan_link(const struct bring *b, struct brought *one)
 
 	if (!format)
 		return "it is neither raw nor a standalone qcow2, or is not declared as such";
+	if (strcmp(format, "raw") != 0 && definition_is_xen(json_object_get(b->read, "definition")))
+		return "Xen needs a raw disk";
 	if (!is_kind(pool, "dir") || stat(cli_str(pool, "path"), &folder) < 0 ||
 	    stat(one->path, &file) < 0 || !S_ISREG(file.st_mode) || file.st_dev != folder.st_dev)
 		return "it is in no pool, and not on the file system of the pool's directory";

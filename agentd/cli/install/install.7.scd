@@ -19,6 +19,8 @@ domus guest install desk --media Win11.iso --os win11 --answers autounattend.xml
 domus guest install try --netboot https://deb.debian.org/debian/dists/stable
 ```
 
+If all nodes run Xen, or with *hypervisor=xen*, the guest is an HVM guest with a raw disk; see *domus-xen*(7).
+
 # SOURCES
 
 *--media* _ISO_

@@ -41,7 +41,7 @@ An instance gets full copies too. With *--thin* it is a linked clone, which take
 
 # IDENTITY
 
-Domus gives each instance its own name, uuid and MAC addresses, and the key *cloud_init*, by which QEMU shows the guest its name.
+Domus gives each instance its own name, uuid and MAC addresses, and the key *cloud_init*, by which the guest learns its name. Under Xen only HVM guests can have that key; use *guest clone* for the others.
 
 The rest of an identity is on the disk, and Domus never mounts a guest's disk. The program *domus-identity* in the guest regenerates it when the uuid has changed, before the network starts: machine-id, host name, ssh host keys, DHCP leases and the random seed. It does so for *guest clone* and *backup restore --as* too.
 
