@@ -5,6 +5,7 @@
 
 #include "client/client.h"
 
+#include <limits.h>
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -162,11 +163,13 @@ struct cli_noun {
 	const struct cli_verb *verbs;
 };
 
-/* Becomes the program @name, which lies beside this one or in ../sbin. Returns only if that fails. */
+/* The path of the program @name, which lies beside this one or in ../sbin; it may not exist. */
+const char *cli_find_helper(const char *name, char ret[static PATH_MAX]);
+/* Becomes that program. Returns only if that fails. */
 void cli_exec_helper(const char *name, char **argv);
 /* For what is done without the agent: its run directory, and the program domus-xen. */
 const char *cli_run_dir(void);
-const char *cli_xen_program(void);
+const char *cli_xen_program(char ret[static PATH_MAX]);
 /* Becomes domus-setup; @argv begins with the noun. Returns an exit code only if that fails. */
 int cli_setup_exec(struct cli *cli, char **argv);
 /* Runs domus-setup with up to six @words, which end with NULL, and waits. Its exit code; it has told any error. */

@@ -171,7 +171,7 @@ def test_a_guest_that_xl_runs_starts_nowhere(mixed):
     by_xl(mixed, "web", 1024, adoptable=False)
     wait_for(lambda: mixed.ask("node", "show", "n1")["memory_mib"] == 3072, 30, "its memory is not for guests", 0.1)
     assert "domain web was not started by Domus" in mixed.node("n3").exec("domus", "check", check=False).stdout
-    assert "xl shutdown -w web" in adopt(mixed, "web").stderr
+    assert "\n  xl shutdown -w web\n" in adopt(mixed, "web").stderr
     define(mixed)
     assert "guest web runs here outside Domus" in mixed.node("n3").exec("domus", "check", check=False).stdout
     assert "outside Domus on n1" in refusal(lambda: mixed.ask("guest", "start", "web", "--on", "n2", "--force")).text

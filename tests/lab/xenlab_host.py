@@ -109,8 +109,9 @@ def test_pv_on_a_file(host):
 
 def test_hvm_boots_from_its_disk(host):
     domus(host, "volume create sector 4M")
+    domus(host, "volume create seed 4M")
     define(host, "web", type="hvm", kernel=None, initrd=None, cmdline=None, memory_mib=64, cloud_init=True,
-           disks=[{"volume": "sector"}, {"volume": "web", "readonly": True}])
+           disks=[{"volume": "sector"}, {"volume": "seed", "readonly": True}])
     host.sh("lvchange -ay vg0/sector && dd if=/opt/stamp of=/dev/vg0/sector conv=fsync && lvchange -an vg0/sector")
     domus(host, "guest start web")
     wait_for(lambda: re.search(r"[0-9a-fA-F]{8}", tell(host, "web", "")), ORDER_S, "it prints its counter", 2)
@@ -151,7 +152,8 @@ def test_a_domain_of_xl_is_adopted(host):
     start_by_xl(host, "web", "web")
     boot = host.lab.counts().boot
     assert "domain web was not started by Domus" in host.run("/opt/domus check").out
-    domus(host, "guest adopt web")
+    spec = domus(host, "guest adopt web")["spec"]
+    assert (spec["memory_mib"], spec["vcpus"], spec["type"]) == (128, 1, "pvh") and spec["nics"][0]["mac"].startswith("00:16:3e")
     assert host.lab.counts()[1:] == (boot, 0, 0) and host.run("pgrep -x xl").status == 1
     domus(host, "guest disk add web 4M")
     domus(host, "volume resize web 16M")

@@ -71,9 +71,9 @@ const char *cli_run_dir(void)
 	return getenv("DOMUS_RUN_DIR") ?: "/run/domus";
 }
 
-const char *cli_xen_program(void)
+const char *cli_xen_program(char ret[static PATH_MAX])
 {
-	return getenv("DOMUS_XEN") ?: "/usr/sbin/" XEN_PROGRAM;
+	return getenv("DOMUS_XEN") ?: cli_find_helper(XEN_PROGRAM, ret);
 }
 
 static const char *records_dir(struct buf *ret)
@@ -114,6 +114,7 @@ static int run_end(struct cli *cli)
 {
 	_cleanup_(buf_free) struct buf dir = { 0 };
 	unsigned seconds[2] = { 0 };
+	char program[PATH_MAX];
 	struct guest_process process;
 	struct err err;
 	int rc = read_numbers(cli, 1, 2, seconds);
@@ -122,7 +123,7 @@ static int run_end(struct cli *cli)
 		return rc;
 	rc = find_guest(records_dir(&dir), cli->args[0], &process, &err);
 	if (rc == 0 && !process.pid)
-		rc = xen_by_hand_end(cli_xen_program(), cli_run_dir(), &process, seconds[0],
+		rc = xen_by_hand_end(cli_xen_program(program), cli_run_dir(), &process, seconds[0],
 				     seconds[1], &err);
 	else if (rc == 0)
 		rc = by_hand_end(buf_cstr(&dir), &process, seconds[0], seconds[1], &err);

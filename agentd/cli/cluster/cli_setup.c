@@ -10,17 +10,23 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-void cli_exec_helper(const char *name, char **argv)
+const char *cli_find_helper(const char *name, char ret[static PATH_MAX])
 {
 	static const char *const places[] = { "", "../sbin/" }; /* just built, and installed */
 	_cleanup_(mem_freep) char *self = realpath("/proc/self/exe", NULL);
+
+	*ret = '\0';
+	for (size_t i = 0; self && i < ARRAY_SIZE(places) && access(ret, X_OK) < 0; i++)
+		snprintf(ret, PATH_MAX, "%.*s%s%s", (int)(basename(self) - self), self, places[i],
+			 name);
+	return ret;
+}
+
+void cli_exec_helper(const char *name, char **argv)
+{
 	char path[PATH_MAX];
 
-	for (size_t i = 0; self && i < ARRAY_SIZE(places); i++) {
-		snprintf(path, sizeof(path), "%.*s%s%s", (int)(basename(self) - self), self,
-			 places[i], name);
-		execv(path, argv);
-	}
+	execv(cli_find_helper(name, path), argv);
 }
 
 int cli_setup_exec(struct cli *cli, char **argv)

@@ -16,19 +16,22 @@ static int refuse(struct cli *cli, const char *why)
 {
 	const char *name = cli->args[0];
 
-	return cli_error(cli, EXIT_REFUSED,
-			 "guest adopt: cannot take over %s while it runs: %s. Run instead:\n"
-			 "  xl shutdown -w %s\n"
-			 "  domus guest define /etc/xen/%s.cfg --hypervisor xen --adopt --import\n"
-			 "  domus guest start %s",
-			 name, why, name, name, name);
+	cli_error(cli, 0, "guest adopt: cannot take over %s while it runs: %s", name, why);
+	fprintf(cli->io->err,
+		"Run instead:\n"
+		"  xl shutdown -w %s\n"
+		"  domus guest define /etc/xen/%s.cfg --hypervisor xen --adopt --import\n"
+		"  domus guest start %s\n",
+		name, name, name);
+	return EXIT_REFUSED;
 }
 
 static int describe(struct cli *cli, bool lends, struct buf *ret)
 {
+	char program[PATH_MAX];
 	struct err err;
-	int r = xen_by_hand_describe(cli_xen_program(), cli_run_dir(), cli->args[0], lends, ret,
-				     &err);
+	int r = xen_by_hand_describe(cli_xen_program(program), cli_run_dir(), cli->args[0], lends,
+				     ret, &err);
 
 	if (r == -ENOTSUP)
 		return refuse(cli, err.text);

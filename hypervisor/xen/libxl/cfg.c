@@ -23,16 +23,17 @@ static void put_flag(struct buf *out, const char *key, libxl_defbool value)
 		buf_printf(out, "%s = %d\n", key, libxl_defbool_val(value));
 }
 
-/* Xen tells the target with its own overhead. */
+/* libxl keeps what the file has left out as unset. */
 static void put_sizes(const libxl_domain_build_info *b, struct buf *out)
 {
-	uint64_t most = b->max_memkb / KIB_PER_MIB, now = b->target_memkb / KIB_PER_MIB;
+	uint64_t now = (b->target_memkb + KIB_PER_MIB / 2) / KIB_PER_MIB;
+	uint64_t most = b->max_memkb == LIBXL_MEMKB_DEFAULT ? now : b->max_memkb / KIB_PER_MIB;
 	int vcpus = b->avail_vcpus.size ? libxl_bitmap_count_set(&b->avail_vcpus) : 0;
 
 	buf_printf(out, "memory = %llu\n", (unsigned long long)(now < most ? now : most));
 	if (now < most)
 		buf_printf(out, "maxmem = %llu\n", (unsigned long long)most);
-	buf_printf(out, "vcpus = %d\n", vcpus ?: b->max_vcpus);
+	buf_printf(out, "vcpus = %d\n", vcpus ?: b->max_vcpus ?: 1);
 	if (vcpus && vcpus < b->max_vcpus)
 		buf_printf(out, "maxvcpus = %d\n", b->max_vcpus);
 }

@@ -29,7 +29,7 @@ static void stray_clear(struct stray *s)
 	libxl_domain_config_dispose(&s->config);
 }
 
-/* By xenstore, since the configuration's path may name another device by now. */
+/* By xenstore, since the configuration's path may name another device by now. Only blkback counts. */
 static bool find_number(struct real *r, uint32_t id, const libxl_device_disk *disk, dev_t *ret)
 {
 	_cleanup_(libxl_diskinfo_dispose) libxl_diskinfo info = { 0 };
@@ -37,7 +37,8 @@ static bool find_number(struct real *r, uint32_t id, const libxl_device_disk *di
 	char path[256], *colon;
 	unsigned long first;
 
-	if (libxl_device_disk_getinfo(r->libxl, id, disk, &info) != 0 || !real_store(r, NULL))
+	if (libxl_device_disk_getinfo(r->libxl, id, disk, &info) != 0 || !real_store(r, NULL) ||
+	    !strstr(info.backend ?: "", "/backend/vbd/"))
 		return false;
 	snprintf(path, sizeof(path), "%s/physical-device", info.backend);
 	text = xs_read(r->store, XBT_NULL, path, NULL);
@@ -74,8 +75,8 @@ static int find_disks(struct real *r, uint32_t id, struct stray *s, struct err *
 			return err_set(ret_err, -ENOTSUP,
 				       "its drive %s has a medium; `xl cd-eject` removes that",
 				       disk->vdev);
-		if (disk->backend != LIBXL_DISK_BACKEND_PHY || disk->backend_domid ||
-		    !find_number(r, id, disk, &s->disks[i].number) || !name_volume(&s->disks[i]))
+		if (disk->backend_domid || !find_number(r, id, disk, &s->disks[i].number) ||
+		    !name_volume(&s->disks[i]))
 			return err_set(ret_err, -ENOTSUP, "its disk %s is not a logical volume",
 				       disk->vdev);
 	}
