@@ -98,6 +98,7 @@ CHANGES = {
     "apply",    # see test_site.py
     *(f"template {verb}" for verb in "create instance show diff rollback delete".split()),    # see test_template.py
     "guest save",    # see test_saved.py
+    "guest adopt",    # see xenlab_host.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.
     *(f"resource {verb}" for verb in "read probe end show define start stop migrate".split())}

@@ -16,7 +16,7 @@ LEFT = "xl list | sed 1,2d; dmsetup ls | grep domus-xen"
 # Each ends when the migration has come to that step. A shell would start too many programs for that.
 PHASE = """perl -e 'select(undef, undef, undef, 0.02) until grep { open(F, $_) && <F> =~ /"%s"/ } glob(q(/run/domus/guests/*.phase))'"""
 STREAM = """perl -e 'select(undef, undef, undef, 0.02) until grep { open(F, $_) && <F> =~ /xen.%s/ } glob(q(/proc/*/cmdline))'"""
-SUSPENDED = """perl -e 'open(W, q(/opt/domus-xen watch /run/domus |)); 1 until <W> =~ /\\.3"/; POSIX::_exit(0)' -MPOSIX"""
+SUSPENDED = """perl -MPOSIX -e 'open(W, q(/opt/domus-xen watch /run/domus |)); 1 until <W> =~ /\\.3"/; POSIX::_exit(0)'"""
 KILL_AGENT = "pkill -9 -x domus-agentd"
 CUTS = {
     "prepared-target-agent": ("target", PHASE % "incoming", KILL_AGENT),

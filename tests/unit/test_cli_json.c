@@ -167,6 +167,8 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 		return;
 	if (!strcmp(buf_cstr(&line), "guard test")) /* needs a reset: see test_timing.py */
 		return;
+	if (!strcmp(buf_cstr(&line), "guest adopt")) /* needs a domain: see xenlab_host.py */
+		return;
 	if (!strcmp(buf_cstr(&line), "guest install")) /* runs tools: see test_install.py */
 		return;
 	if (!strcmp(buf_cstr(&line),
