@@ -247,9 +247,9 @@ static void ask_again(void *ctx)
 	x->conf.events->moved(x->conf.ctx);
 }
 
-static void remap_failed(struct exec *x, const struct err *err)
+static void remap_failed(struct exec *x, const struct err *err, bool only_waits)
 {
-	if (err->code != -EBUSY)
+	if (!only_waits)
 		exec_log(x, 4, "%s", err->text);
 	env_timer(&x->conf.env, &x->remap, REMAP_WAIT_US, ask_again, x);
 }
@@ -260,7 +260,7 @@ static void remapped(void *ctx, const struct err *err, const char *path)
 
 	(void)path;
 	if (err->code)
-		remap_failed(x, err);
+		remap_failed(x, err, false);
 	else
 		x->conf.events->moved(x->conf.ctx);
 }
@@ -276,7 +276,7 @@ void volumes_map_as(struct exec *x, struct local *l, enum access_mode mode)
 	vec_each(t, &l->tickets) {
 		*t = volumes_ticket(x, t->pool, t->volume, l->epoch, mode);
 		if (storage_map(x->conf.storage, t, remapped, x, &err) < 0)
-			remap_failed(x, &err);
+			remap_failed(x, &err, err.code == -EBUSY); /* for another call at the volume */
 	}
 }
 

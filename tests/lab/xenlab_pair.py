@@ -15,7 +15,7 @@ from xenlab_site import XenSite
 LEFT = "xl list | sed 1,2d; dmsetup ls | grep domus-xen"
 # Each ends when the migration has come to that step. A shell would start too many programs for that.
 PHASE = """perl -e 'select(undef, undef, undef, 0.02) until grep { open(F, $_) && <F> =~ /"%s"/ } glob(q(/run/domus/guests/*.phase))'"""
-STREAM = """perl -e 'select(undef, undef, undef, 0.02) until grep { open(F, $_) && <F> =~ /xen.%s/ } glob(q(/proc/*/cmdline))'"""
+STREAM = """perl -e 'select(undef, undef, undef, 0.02) until grep { open(F, $_) && <F> =~ /xen\\0%s/ } glob(q(/proc/*/cmdline))'"""
 SUSPENDED = """perl -MPOSIX -e 'open(W, q(/opt/domus-xen watch /run/domus |)); 1 until <W> =~ /\\.3"/; POSIX::_exit(0)'"""
 KILL_AGENT = "pkill -9 -x domus-agentd"
 CUTS = {
@@ -67,8 +67,10 @@ def test_a_cancelled_migration_leaves_it_running(site):
 def test_the_adopted_domain_migrates_live(site):
     source, target = site.owner()
     boot = site.record().boot
-    slow_down(source, "web", 1)
-    moved = site.ask("guest", "migrate", "web", target.name)["last_move"]
+    site.ask("guest", "migrate", "web", target.name, "--no-wait")
+    source.sh(STREAM % "send", ORDER_S)
+    slow_down(source, "web", 1)  # not earlier: Domus shares no volume whose table is not LVM's
+    moved = wait_for(lambda: site.ask("guest", "show", "web")["last_move"], ORDER_S, "it has moved", 1)
     assert 0 < moved["downtime_ms"] < moved["total_ms"]
     assert site.counts().boot == boot and site.owner()[0] is target
 

@@ -101,7 +101,7 @@ class XenSite(XenLab):
         def is_ready(node: dict) -> bool:
             shown = self.ask("node", "show", node["name"])
             offers = shown["state"] == "online" and any(word.startswith("key:") for word in shown["offers"])
-            return node["guard"]["armed"] and node["guard"]["settled"] and (offers or shown["arbiter"])
+            return node["state"] == "arbiter" or (node["guard"]["armed"] and node["guard"]["settled"] and offers)
         wait_for(lambda: all(map(is_ready, self.ask("guard", "status")["nodes"])), ORDER_S, "all nodes are guarded", 1)
 
     def form(self) -> list[Machine]:

@@ -317,6 +317,7 @@ void serve(const struct serve_conf *conf)
 	};
 
 	recall(&g);
+	xen_hold_prepare(&g.freeze.xen, false); /* so that it has answered by the first order */
 	do_round(&g);
 	while (!g.ends || (g.state.lease.length_us && g.state.phase != GUARD_STILL)) {
 		await_round(&g);
