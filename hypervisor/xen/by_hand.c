@@ -6,6 +6,7 @@
 
 #include "base/clock.h"
 #include "base/jsonr.h"
+#include "base/line.h"
 
 #include <fcntl.h>
 #include <jansson.h>
@@ -21,13 +22,9 @@
 
 bool xen_is_dom0(void)
 {
-	FILE *file = fopen(XEN_CAPABILITIES, "re");
 	char line[64];
-	bool is = file && fgets(line, sizeof(line), file) && strstr(line, XEN_DOM0);
 
-	if (file)
-		fclose(file);
-	return is;
+	return line_read(XEN_CAPABILITIES, line, sizeof(line)) && strstr(line, XEN_DOM0);
 }
 
 static int read_until(int fd, struct mono until, struct buf *out)

@@ -3,6 +3,7 @@
 #include "record.h"
 
 #include "base/jsonr.h"
+#include "base/line.h"
 #include "hypervisor/slice.h"
 
 #include <fcntl.h>
@@ -81,13 +82,9 @@ static bool names_record(const char *path, struct id *ret)
 
 static bool names_valve(const char *path, struct id *ret)
 {
-	FILE *file = fopen(path, "re");
 	char name[160];
-	bool ours = file && fgets(name, sizeof(name), file) && xen_valve_owner(name, ret);
 
-	if (file)
-		fclose(file);
-	return ours;
+	return line_read(path, name, sizeof(name)) && xen_valve_owner(name, ret);
 }
 
 static int is_fatal(const char *path, int error)

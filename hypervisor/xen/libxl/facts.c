@@ -2,6 +2,8 @@
  * What the host has, and what a domain has used. dom0 itself sees only its own share. */
 #include "real.h"
 
+#include "base/line.h"
+
 #include <cpuid.h>
 #include <glob.h>
 #include <stdio.h>
@@ -55,13 +57,10 @@ static uint64_t sum_of(const char *pattern)
 
 	glob(pattern, 0, NULL, &found);
 	for (size_t i = 0; i < found.gl_pathc; i++) {
-		FILE *file = fopen(found.gl_pathv[i], "re");
 		char line[32];
 
-		if (file && fgets(line, sizeof(line), file))
+		if (line_read(found.gl_pathv[i], line, sizeof(line)))
 			sum += strtoull(line, NULL, 10);
-		if (file)
-			fclose(file);
 	}
 	globfree(&found);
 	return sum;

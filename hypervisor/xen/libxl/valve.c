@@ -2,6 +2,8 @@
  * Valves, by libdevmapper: one linear table over a block device, or over a file's loop device. */
 #include "valve.h"
 
+#include "base/line.h"
+
 #include <fcntl.h>
 #include <linux/fs.h>
 #include <linux/loop.h>
@@ -77,16 +79,9 @@ int valve_show(const char *name, struct shown *ret, struct err *ret_err)
 bool device_mapper_name(const char *number, char ret[static DM_NAME_SIZE])
 {
 	char path[64];
-	FILE *file;
-	bool has;
 
 	snprintf(path, sizeof(path), "/sys/dev/block/%s/dm/name", number);
-	file = fopen(path, "re");
-	has = file && fgets(ret, DM_NAME_SIZE, file);
-	if (file)
-		fclose(file);
-	ret[has ? strcspn(ret, "\n") : 0] = '\0';
-	return has;
+	return line_read(path, ret, DM_NAME_SIZE);
 }
 
 /* As valve_show, but of the device that a borrowed valve stands for. */

@@ -2,6 +2,8 @@
  * Ports of bridges, by rtnetlink: each program that a hotplug step starts adds to a migration's downtime. */
 #include "vif.h"
 
+#include "base/line.h"
+
 #include <linux/if_bridge.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
@@ -23,15 +25,9 @@ struct request {
 static long read_number(const char *link, const char *file)
 {
 	char path[96], line[32];
-	FILE *f;
-	long n;
 
 	snprintf(path, sizeof(path), "/sys/class/net/%s/%s", link, file);
-	f = fopen(path, "re");
-	n = f && fgets(line, sizeof(line), f) ? strtol(line, NULL, 10) : -1;
-	if (f)
-		fclose(f);
-	return n;
+	return line_read(path, line, sizeof(line)) ? strtol(line, NULL, 10) : -1;
 }
 
 static struct request request_of(uint16_t type, uint8_t family, const char *name)
