@@ -373,11 +373,22 @@ static inline bool was_heard(void *ctx)
 	return heard(w->node, w->event) != NULL;
 }
 
+/* Ends the wait for a migration's event with the reason why that cannot come any more. */
+static inline bool was_heard_in_time(void *ctx)
+{
+	const struct wish *w = ctx;
+	const struct told *end = heard(w->node, DOMAIN_EV_FAILED) ?: heard(w->node, DOMAIN_EV_SENT) ?: heard(w->node, DOMAIN_EV_GONE);
+
+	if (!was_heard(ctx) && w->event == DOMAIN_EV_PROGRESS && end)
+		fail_msg("%s before any progress: %s", domain_event_text(end->event), end->why);
+	return was_heard(ctx);
+}
+
 static const struct told *wait_event(struct node *n, enum domain_event event)
 {
 	struct wish w = { n, event };
 
-	kit_loop_until(n->f->loop, was_heard, &w, LIMIT_S, domain_event_text(event));
+	kit_loop_until(n->f->loop, was_heard_in_time, &w, LIMIT_S, domain_event_text(event));
 	return heard(n, event);
 }
 
