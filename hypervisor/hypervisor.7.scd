@@ -15,7 +15,7 @@ make that safe:
 - A process outlives the agent that started it. The next agent adopts it.
 - Nothing blocks. Each call completes once, asynchronously, from the event loop.
 
-There are two drivers: *qemu*, and *sim*, which implements the same contract in virtual time for tests.
+There are three drivers: *qemu*, *xen* (*domus-xen*(7)), and *sim*, which implements the same contract in virtual time for tests.
 
 # STATES
 

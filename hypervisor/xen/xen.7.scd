@@ -125,7 +125,7 @@ Neither a pause nor Xen's destroy ends a guest's writes. So each disk reaches Xe
 
 The guard needs the board's watchdog, with its driver in dom0. _xen_wdt_ counts as softdog, since a hung Xen stops it. If a write does not end, the watchdog resets the host.
 
-If its storage fails or is full, a Xen guest gets I/O errors; it is not paused. Xen takes no locks on image files, so nothing protects a guest from a wrong *node confirm-off*. The device model of an HVM guest runs as root in dom0, and Domus does not notice if it dies.
+If its storage fails or is full, a Xen guest gets I/O errors; it is not paused. Xen takes no locks on image files, so nothing protects a guest from a wrong *node confirm-off*. The device model of an HVM guest runs as root in dom0. If it dies, the guest counts as crashed.
 
 # FILES
 

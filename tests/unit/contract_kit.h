@@ -26,7 +26,7 @@ struct node {
 	struct domain *domain; /* NULL again after its GONE */
 	struct fake fake;      /* of Xen */
 	unsigned told[DOMAIN_EVENT_MAX], adopted, not_adopted;
-	char why[ERR_TEXT_MAX]; /* of the last FAILED or GONE */
+	char why[ERR_TEXT_MAX]; /* of the last FAILED, GONE or STATE */
 };
 
 struct rig {
@@ -53,7 +53,8 @@ static inline void on_event(void *ctx, struct domain *d, enum domain_event event
 
 	assert_ptr_equal(d, n->domain);
 	n->told[event]++;
-	if (event == DOMAIN_EV_FAILED || event == DOMAIN_EV_GONE)
+	if (event == DOMAIN_EV_FAILED || event == DOMAIN_EV_GONE ||
+	    (event == DOMAIN_EV_STATE && *why))
 		STRCPY(n->why, why);
 	if (event == DOMAIN_EV_GONE)
 		n->domain = NULL;

@@ -318,6 +318,11 @@ static void test_what_a_guest_does_itself(void **state)
 	await_state(n, DOMAIN_CRASHED);
 	step(n, n->driver.ops->kill);
 	start_guest(n);
+	web(n)->lost_model = true;
+	await_state(n, DOMAIN_CRASHED);
+	assert_non_null(strstr(n->why, "device model"));
+	step(n, n->driver.ops->kill);
+	start_guest(n);
 	step(n, n->driver.ops->shutdown);
 	await_state(n, DOMAIN_POWERED_OFF);
 	assert_false(info_of(n).rebooted);

@@ -312,6 +312,12 @@ static void domain_name(void *h, uint32_t id, char *ret, size_t size)
 	each_domain(d, (const struct fake *)h) if (d->row.id == id) mem_strcpy(ret, size, d->name);
 }
 
+static bool lost_model(void *h, uint32_t id)
+{
+	each_domain(d, (const struct fake *)h) if (d->row.id == id) return d->lost_model;
+	return false;
+}
+
 static void console(void *h, uint32_t id, char *ret, size_t size)
 {
 	(void)id;
@@ -463,6 +469,7 @@ const struct host_ops fake_ops = {
 	.resume = resume,
 	.change = change,
 	.name = domain_name,
+	.lost_model = lost_model,
 	.console = console,
 	.usage = usage,
 	.describe = describe,

@@ -6,7 +6,8 @@
  * - A destroyed domain stays listed for a while, as dying.
  * - A paused guest cannot suspend, and one may suspend after the call has failed.
  * - A restore takes the end of its file for success.
- * - An ended domain stays listed until it is destroyed. */
+ * - An ended domain stays listed until it is destroyed.
+ * - A domain whose device model has died is listed as running. */
 #ifndef DOMUS_TESTS_XEN_FAKE_H
 #define DOMUS_TESTS_XEN_FAKE_H
 
@@ -20,6 +21,7 @@ struct fake_domain {
 	int pauses;
 	uint64_t memory; /* what it holds: the same after a migration, new after a boot */
 	uint32_t memory_mib, vcpus, disks, nics;
+	bool lost_model;
 	int dying_looks; /* so many more lists show it */
 	/* Of one that xl has started: */
 	char cfg[512], disk[256]; /* "": it cannot be adopted; it has no disk */

@@ -56,6 +56,8 @@ int helper_expect(struct helper *h, unsigned phases);
 
 /* look.c */
 void look_sign(const struct listed *d, char ret[static XEN_SIGN_MAX]);
+/* Gives @d the reason SHUT_NO_MODEL if that applies. It asks xenstore, so the guard must not. */
+void look_model(const struct host *host, struct listed *d);
 /* The domain with the guest's UUID that is not dying; -ESRCH: there is none. */
 int look_find(const struct helper *h, struct listed *ret, struct err *ret_err);
 /* Fills the state of h->status; that stays unknown if Xen cannot be asked. */

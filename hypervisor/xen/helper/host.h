@@ -10,7 +10,15 @@
 #define VALVE_NAME_MAX 64
 #define DEVICE_MAX     32
 
-enum shutdown { SHUT_NOT, SHUT_POWEROFF, SHUT_REBOOT, SHUT_SUSPEND, SHUT_CRASH, SHUT_WATCHDOG };
+enum shutdown {
+	SHUT_NOT,
+	SHUT_POWEROFF,
+	SHUT_REBOOT,
+	SHUT_SUSPEND,
+	SHUT_CRASH,
+	SHUT_WATCHDOG,
+	SHUT_NO_MODEL /* Xen does not list this: see look_model */
+};
 
 /* A row of Xen's list. */
 struct listed {
@@ -81,6 +89,8 @@ struct host_ops {
 	int (*resume)(void *h, uint32_t id, struct err *ret_err); /* a suspended one */
 	/* Gives the domain the memory, vCPUs and devices of @m, whatever it has now. */
 	int (*change)(void *h, uint32_t id, const struct machine *m, struct err *ret_err);
+	/* It had a device model, and that has ended. Xen still lists it as running. */
+	bool (*lost_model)(void *h, uint32_t id);
 	void (*name)(void *h, uint32_t id, char *ret, size_t size);    /* "" if it has none */
 	void (*console)(void *h, uint32_t id, char *ret, size_t size); /* its pty, or "" */
 	void (*usage)(void *h, uint32_t id, struct usage *ret);        /* adds disks and NICs */

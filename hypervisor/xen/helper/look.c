@@ -17,11 +17,27 @@ static const struct {
 			   "the guest suspended itself for a migration that has ended" },
 	[SHUT_CRASH] = { DOMAIN_CRASHED, "the guest's kernel panicked" },
 	[SHUT_WATCHDOG] = { DOMAIN_CRASHED, "the guest's watchdog expired" },
+	[SHUT_NO_MODEL] = { DOMAIN_CRASHED, "the guest's device model (QEMU) has ended" },
 };
 
 void look_sign(const struct listed *d, char ret[static XEN_SIGN_MAX])
 {
 	snprintf(ret, XEN_SIGN_MAX, "%u.%d.%d", d->id, d->paused, d->shutdown);
+}
+
+/* A device model also ends after its guest's power-off, which the list may not have shown yet. */
+void look_model(const struct host *host, struct listed *d)
+{
+	domain_list all = { 0 };
+	const struct listed *now;
+
+	if (d->dying || d->shutdown || !host->ops->lost_model(host->h, d->id))
+		return;
+	host->ops->list(host->h, &all, NULL);
+	vec_each(now, &all)
+		if (now->id == d->id)
+			d->shutdown = now->shutdown ?: SHUT_NO_MODEL;
+	vec_free(&all);
 }
 
 int look_find(const struct helper *h, struct listed *ret, struct err *ret_err)
@@ -90,6 +106,8 @@ void look_state(struct helper *h)
 		s->err = s->err.code ? s->err : err;
 		return;
 	}
+	if (r == 0)
+		look_model(&h->host, &d);
 	s->state = state_of(h, r ? NULL : &d);
 	s->gone = h->life.phase == XEN_GONE;
 	s->ran = h->life.ran;

@@ -55,10 +55,14 @@ static json_t *signs(const domain_list *all)
 	return json;
 }
 
-static bool tell(const struct host *host, const char *dir, const domain_list *all)
+static bool tell(const struct host *host, const char *dir, domain_list *all)
 {
-	json_auto_t *line = signs(all);
+	json_auto_t *line = NULL;
+	struct listed *d;
 
+	vec_each(d, all)
+		look_model(host, d);
+	line = signs(all);
 	strays_describe(host, dir, all, line);
 	return json_dumpf(line, stdout, JSON_COMPACT) == 0 && puts("") >= 0 && fflush(stdout) == 0;
 }

@@ -191,6 +191,16 @@ static int resume(void *h, uint32_t id, struct err *ret_err)
 	return ctx ? real_result(h, libxl_domain_resume(ctx, id, 1, NULL), ret_err) : -EIO;
 }
 
+/* A zombie has no program either. */
+static bool lost_model(void *h, uint32_t id)
+{
+	_cleanup_(mem_freep) char *pid = real_read(h, id, "image/device-model-pid");
+	char path[64], first;
+
+	snprintf(path, sizeof(path), "/proc/%s/exe", pid ?: "self");
+	return readlink(path, &first, 1) < 0 && errno == ENOENT;
+}
+
 static void name(void *h, uint32_t id, char *ret, size_t size)
 {
 	_cleanup_(mem_freep) char *text = real_read(h, id, "name");
@@ -230,6 +240,7 @@ const struct host_ops real_ops = {
 	.suspend = suspend,
 	.resume = resume,
 	.change = real_change,
+	.lost_model = lost_model,
 	.name = name,
 	.console = console,
 	.usage = real_usage,
