@@ -88,7 +88,7 @@ torture:
 #	make check-xen [K=word]		real Xen on emulated hosts; these three need an otherwise idle machine
 #	make demo-xen			a domU starts, migrates, and survives its host's crash
 #	make bench-xen [RUNS=3]		beside xl
-XEN_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-dm domus-keep domus-guardd domus-setup domus-xen domus-xen-hotplug) \
+XEN_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-dm domus-drbd domus-keep domus-guardd domus-setup domus-xen domus-xen-hotplug) \
 	$(B)/guest/vmlinux $(B)/guest/domu.img $(B)/guest/stamp
 .PHONY: xen-lab check-xen demo-xen bench-xen
 IN_XEN_LAB = BUILD=$(abspath $(B)) VM_PROGRAMS='$(XEN_PROGRAMS)' RUNS=$(RUNS) $(PYTHON) -B
@@ -97,7 +97,7 @@ xen-lab:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS) $(XEN_PROGRAMS)
 check-xen: xen-lab
 	@$(IN_XEN_LAB) -m pytest -q -p no:cacheprovider --basetemp=$(abspath $(B))/pytest-xen $(if $K,-k "$K") \
-		tests/lab/xenlab_host.py tests/lab/xenlab_pair.py tests/lab/xenlab_trixie.py
+		$(patsubst %,tests/lab/xenlab_%.py,host pair copies trixie)
 demo-xen: xen-lab
 	@$(IN_XEN_LAB) tests/lab/xenlab_demo.py
 bench-xen: xen-lab

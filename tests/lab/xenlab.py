@@ -9,6 +9,7 @@ from __future__ import annotations
 import json
 import mmap
 import os
+import re
 import shlex
 import struct
 from pathlib import Path
@@ -77,8 +78,9 @@ class XenLab(VmLab):
 
     machine = XenMachine
 
-    def __init__(self, build: Path, programs: tuple[Path, ...] = (), image: Path | None = None) -> None:
-        super().__init__(build, "xen", programs or built(), (512,), MEMORY_MIB, CPU, image or xenlab_image.get(build / "cache/xenlab"))
+    def __init__(self, build: Path, programs: tuple[Path, ...] = (), image: Path | None = None,
+                 lun_mib: tuple[int, ...] = (512,)) -> None:
+        super().__init__(build, "xen", programs or built(), lun_mib, MEMORY_MIB, CPU, image or xenlab_image.get(build / "cache/xenlab"))
         self.record_at = -1
 
     def record(self) -> Record:
@@ -103,20 +105,25 @@ def join(machine: Machine, nodes: int) -> None:
     start_agent(machine)
 
 
-def form(machines: list[Machine]) -> None:
-    """Makes them one cluster, with the LUN as the pool default."""
+def form_cluster(machines: list[Machine]) -> None:
+    """Makes them one cluster."""
     for machine in machines:
         join(machine, len(machines))
     for machine in machines:
         wait_for(lambda: '"quorate":true' in machine.run("/opt/domus status --json").out.replace(" ", ""), JOIN_S,
                  f"{machine.name} has an agent", 2)
-    machines[0].sh(f"vgcreate vg0 {DISK}")
     domus(machines[0], "cluster init xen")
     for machine in machines[1:]:
         domus(machine, "cluster join")
-    domus(machines[0], "pool create default --lvm vg0")
     wait_for(lambda: all("hypervisor:xen" in domus(machines[0], f"node show {machine.name}").get("offers", ())
                          for machine in machines), JOIN_S, "all nodes offer Xen", 2)
+
+
+def form(machines: list[Machine]) -> None:
+    """The same, with the LUN as the pool default."""
+    machines[0].sh(f"vgcreate vg0 {DISK}")
+    form_cluster(machines)
+    domus(machines[0], "pool create default --lvm vg0")
 
 
 def define(machine: Machine, name: str, **keys: object) -> None:
@@ -125,6 +132,21 @@ def define(machine: Machine, name: str, **keys: object) -> None:
             "cmdline": GUEST_ARGUMENTS, "tsc_mode": "native", "disks": [{"volume": name}], "nics": [{"bridge": "br0"}]}
     spec = {key: value for key, value in (spec | keys).items() if value is not None}
     machine.sh(f"printf %s {shlex.quote(json.dumps(spec))} | /opt/domus guest define -")
+
+
+def define_hvm(machine: Machine, name: str, **keys: object) -> None:
+    """tests/guest/stamp.s on the new volume sector: an HVM guest without Xen's drivers."""
+    domus(machine, "volume create sector 4M")
+    machine.sh("lvchange -ay vg0/sector && dd if=/opt/stamp of=/dev/vg0/sector conv=fsync && lvchange -an vg0/sector")
+    define(machine, name, **{"type": "hvm", "kernel": None, "initrd": None, "cmdline": None, "memory_mib": 64,
+                             "disks": [{"volume": "sector"}]} | keys)
+
+
+def stamp(machine: Machine, name: str) -> tuple[int, int]:
+    """Waits until that guest prints its counter, and returns it with its boot's number."""
+    line = wait_for(lambda: re.search(r"(?m)^([0-9a-f]{32})\s", tell(machine, name, "")), ORDER_S, "it prints its counter", 2)
+    count, _, boot, _ = struct.unpack("<4I", bytes.fromhex(line[1]))
+    return count, boot
 
 
 def start_by_xl(machine: Machine, name: str, volume: str, more: str = "") -> None:

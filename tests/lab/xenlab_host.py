@@ -2,7 +2,6 @@
 """One real Xen host, and the life of its guests (make check-xen)."""
 
 import json
-import re
 
 import pytest
 
@@ -11,7 +10,7 @@ from guardkit import STILL
 from labproc import wait_for
 from vmlab_guard import GUARDD, order
 from vmlab_product import ORDER_S, domus, start_agent
-from xenlab import DELAY_S, XenLab, define, form, slow_down, start_by_xl, tell
+from xenlab import DELAY_S, GUEST_ARGUMENTS, XenLab, define, define_hvm, form, slow_down, stamp, start_by_xl, tell
 
 LEFT = "xl list | sed 1,2d; dmsetup ls | grep domus- ; losetup -a; ls /run/domus/guests"
 
@@ -107,19 +106,43 @@ def test_pv_on_a_file(host):
     assert host.sh("head -c 8 /srv/files/web.raw") == "DOMUSXEN"
 
 
-def test_hvm_boots_from_its_disk(host):
-    domus(host, "volume create sector 4M")
-    domus(host, "volume create seed 4M")
-    define(host, "web", type="hvm", kernel=None, initrd=None, cmdline=None, memory_mib=64, cloud_init=True,
-           disks=[{"volume": "sector"}, {"volume": "seed", "readonly": True}])
-    host.sh("lvchange -ay vg0/sector && dd if=/opt/stamp of=/dev/vg0/sector conv=fsync && lvchange -an vg0/sector")
+@pytest.mark.parametrize("kind", ["pv", "pvh"])
+def test_grub_reads_the_guests_own_disk(host, kind):
+    """GRUB takes a tar archive for a file system. For PVH it loads only compressed kernels, which take minutes here."""
+    boot = f"linux /boot/vmlinux {GUEST_ARGUMENTS}; initrd /boot/domu.img; boot" if kind == "pv" else "sleep 600"
+    domus(host, f"volume create {kind} 64M")
+    host.sh(f"mkdir -p /run/boot/grub; ln -sf /opt/vmlinux /opt/domu.img /run/boot; echo 'echo own grub.cfg; {boot}' >/run/boot/grub/grub.cfg\n"
+            f"lvchange -ay vg0/{kind} && tar --format=ustar -chf /dev/vg0/{kind} -C /run boot && udevadm settle && lvchange -an vg0/{kind}")
+    define(host, "web", type=kind, kernel=None, initrd=None, cmdline=None, memory_mib=256, disks=[{"volume": "web"}, {"volume": kind}])
     domus(host, "guest start web")
-    wait_for(lambda: re.search(r"[0-9a-fA-F]{8}", tell(host, "web", "")), ORDER_S, "it prints its counter", 2)
+    wait_for(lambda: "own grub.cfg" in host.sh("cat /var/log/xen/console/guest-web.log; true"), ORDER_S, "GRUB has read it", 2)
+    if kind == "pv":
+        assert host.lab.counts().errors == 0
+    host.sh(": >/var/log/xen/console/guest-web.log")
+
+
+def test_a_nic_is_in_its_vlan_alone(host):
+    host.sh("ip link add br1 up type bridge vlan_filtering 1")
+    define(host, "web", nics=[{"bridge": "br1", "vlan": 7}])
+    domus(host, "guest start web")
+    ports = json.loads(host.sh("bridge -j vlan show dev $(basename /sys/class/net/vif*)"))
+    assert ports[0]["vlans"] == [{"vlan": 7, "flags": ["PVID", "Egress Untagged"]}]
+
+
+def test_hvm_boots_from_its_disk(host):
+    domus(host, "volume create seed 4M")
+    define_hvm(host, "web", cloud_init=True, disks=[{"volume": "sector"}, {"volume": "seed", "readonly": True}])
+    domus(host, "guest start web")
+    stamp(host, "web")
     assert host.sh("timeout 20 socat -u UNIX-CONNECT:$(ls /run/domus/consoles/*.vnc),readbytes=3 -") == "RFB"
     assert host.sh("cat /sys/fs/cgroup/domus-guests/*.model/cgroup.procs").split()
     assert host.sh("xenstore-read /local/domain/$(xl domid web)/bios-strings/system-serial-number").endswith(";h=web\n")
     domus(host, "guest pause web")
     domus(host, "guest resume web")
+    epoch = domus(host, "guest show web")["epoch"]
+    host.sh("kill -9 $(cat /sys/fs/cgroup/domus-guests/*.model/cgroup.procs)")
+    wait_for(lambda: domus(host, "guest show web")["epoch"] > epoch, ORDER_S, "it is restarted", 2)
+    assert "device model" in host.sh("/opt/domus events")
 
 
 def test_a_running_guest_is_backed_up(host):

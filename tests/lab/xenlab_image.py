@@ -16,11 +16,11 @@ import vmlab_image
 XEN = {"bookworm": "4.17", "trixie": "4.20"}
 PACKAGES = ("udev", "kmod", "iproute2", "procps", "lvm2", "dmsetup", "qemu-guest-agent", "corosync", "libsqlite3-0",
             "libjansson4", "qemu-utils", "bubblewrap", "socat", "xenstore-utils", "qemu-system-xen", "seabios",
-            "grub-xen-host", "openssh-client", "openssh-server")
+            "grub-xen-host", "drbd-utils", "openssh-client", "openssh-server")
 LIBRARIES = {"bookworm": ("libcrmservice28", "libssl3")}
 MODULES = (*vmlab_image.ROOT_MODULES, "virtio_scsi", "sd_mod", "virtio_net", "virtio_console", "dm_mod", "dm_delay",
            "dm_snapshot", "i6300esb", "tun", "bridge", "loop", "tcp_diag", "xen_evtchn", "xen_gntdev", "xen_gntalloc",
-           "xen_privcmd", "xen_blkback", "xen_netback", "xenfs")
+           "xen_privcmd", "xen_blkback", "xen_netback", "xenfs", "drbd")
 
 
 def get(cache: Path, suite: str = "bookworm", libraries: tuple[str, ...] = ()) -> Path:

@@ -9,7 +9,7 @@ import pytest
 import figures
 from labproc import wait_for
 from vmlab_product import ORDER_S, domus, start_agent
-from xenlab import slow_down, start_by_xl
+from xenlab import define_hvm, slow_down, stamp, start_by_xl
 from xenlab_site import XenSite
 
 LEFT = "xl list | sed 1,2d; dmsetup ls | grep domus-xen"
@@ -88,6 +88,20 @@ def test_a_migration_is_cut(site, cut):
         start_agent(host)
     wait_for(lambda: site.ask("guest", "show", "web")["state"] == "running", ORDER_S, "the migration ends", 1)
     assert site.counts().boot == boot
+
+
+def test_an_hvm_guest_migrates_live(site):
+    """Alone, since the witness cannot tell two guests from one that runs twice."""
+    first, second = site.machines
+    site.ask("guest", "stop", "web")
+    define_hvm(first, "hvm")
+    site.ask("guest", "start", "hvm", "--on", "n1")
+    count, boot = stamp(first, "hvm")
+    site.ask("guest", "migrate", "hvm", "n2")
+    later, same = stamp(second, "hvm")
+    site.ask("guest", "destroy", "hvm")
+    site.ask("guest", "start", "web")
+    assert later > count and same == boot
 
 
 def restarts_on(site, host, before):
