@@ -87,7 +87,7 @@ class XenLab(VmLab):
         """Of the guest on the LUN's first volume; zeros before its first write."""
         with open(self.luns[0], "rb") as file, mmap.mmap(file.fileno(), 0, prot=mmap.PROT_READ) as lun:
             if self.record_at < 0:
-                self.record_at = lun.find(MAGIC, 0, 32 << 20)
+                self.record_at = lun.find(MAGIC, 0, 8 << 20)
             return Record(*struct.unpack_from("<4Q", lun, self.record_at + len(MAGIC))) if self.record_at >= 0 else Record(0, 0, 0, 0)
 
     def counts(self) -> Record:
