@@ -249,7 +249,7 @@ Each logical volume carries the cluster's metadata as tags, for _lvs -o +tags_ a
 |  _domus.base=VOLUME_
 :< the volume is a linked clone of that one
 |  _domus.owner=NODE:EPOCH_
-:< the id of the last owner, and the epoch; written shortly after the volume is mapped
+:< the id of the last owner, and the epoch; written once the volume has been mapped for 20 s
 |  _domus.old-from=SECTOR_
 :< the volume is still being created or grown; no guest sees the data after that sector
 

@@ -17,6 +17,7 @@
 #define LVM       "/sbin/lvm"
 #define CHANGE_US (120 * US_PER_S)
 #define DEVICE_US (60 * US_PER_S)
+#define TELL_US   (20 * US_PER_S) /* so that lvm and udev do not compete with the guest's start */
 
 /* What the tools print in the C locale. */
 static const struct {
@@ -184,21 +185,29 @@ static struct lvm_job *first_to_tell(const struct lvm *l)
 static void tell_next(struct lvm *l)
 {
 	struct lvm_job *j = first_to_tell(l);
+	int64_t wait_us = j ? mono_diff_us(j->due, env_now(&l->site->env)) : 0;
 
 	if (j)
-		env_defer(&l->site->env, &j->soon, go_on, j);
+		env_timer(&l->site->env, &j->soon, wait_us > 0 ? wait_us : 0, go_on, j);
+}
+
+/* It would say what is not true any more. */
+static void cancel_telling(const struct lvm *l, const char *volume)
+{
+	struct lvm_job *const *j;
+
+	vec_each(j, &l->jobs)
+		if ((*j)->tells && !strcmp((*j)->work.volume, volume))
+			(*j)->cancelled = true;
 }
 
 /* Who it is now goes into its tags, some time later and if that can be done: lvs shows it to people. */
 static void tell_owner(const struct lvm_job *mapped)
 {
-	struct lvm_job *j = job_new(mapped->lvm, STORAGE_UNMAP, mapped->work.volume, NULL),
-		       *const * other;
+	struct lvm_job *j = job_new(mapped->lvm, STORAGE_UNMAP, mapped->work.volume, NULL);
 
-	/* An older one would only say what is not true any more. */
-	vec_each(other, &j->lvm->jobs)
-		if ((*other)->tells && !strcmp((*other)->work.volume, j->work.volume))
-			(*other)->cancelled = true;
+	cancel_telling(j->lvm, j->work.volume);
+	j->due = mono_add(env_now(&j->lvm->site->env), TELL_US);
 	j->step = lvm_tell;
 	j->tells = true;
 	j->ticket = mapped->ticket;
@@ -685,6 +694,7 @@ static int pool_unmap(void *ctx, const struct ticket *ticket, storage_done_fn *d
 	struct lvm_job *j = job_new(ctx, STORAGE_UNMAP, ticket->volume, arg);
 
 	(void)ret_err;
+	cancel_telling(ctx, ticket->volume);
 	j->ticket = *ticket;
 	j->fn.done = done;
 	return start(j);

@@ -103,6 +103,7 @@ struct lvm_job {
 	bool undoing, cancelled;
 	bool unwanted; /* it waits for no lock any more */
 	bool tells; /* it is lvm_tell: these take turns */
+	struct mono due; /* when it may tell */
 	struct err result; /* while undoing: why */
 	unsigned per_cent; /* the last that was told */
 	struct storage_space space;

@@ -98,7 +98,7 @@ def migrate(cluster: list[Machine], name: str, number: int, how: str = "--plain"
     assert fetch(first, number)[1] >= counts[-1]
     wait_for(lambda: not active(first, name), 30, "the first node lets the volume go", 0.5)
     assert active(second, name)
-    wait_for(lambda: "domus.owner=2:" in first.sh(f"lvs --noheadings -o tags vg0/{name}"), 30, "lvs tells the new owner", 0.5)
+    wait_for(lambda: "domus.owner=2:" in first.sh(f"lvs --noheadings -o tags vg0/{name}"), 90, "lvs tells the new owner", 0.5)
 
 
 def test_nodes_find_their_kvm(cluster: list[Machine]) -> None:

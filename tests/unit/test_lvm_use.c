@@ -2,6 +2,8 @@
  * Volumes of a group in use: who has them, what they need for that, what is amiss with them, and the cluster's lock. */
 #include "lvm_kit.h"
 
+#define TOLD_US (21 * US_PER_S) /* after a map, the owner is in the tags */
+
 static void test_map(void **state)
 {
 	struct fixture *f = *state;
@@ -12,9 +14,20 @@ static void test_map(void **state)
 	assert_int_equal(settle(f, storage_map(f->storage, &t, on_mapped, f, &err)), 0);
 	assert_string_equal(f->path, "/dev/domus/p/v");
 	assert_string_equal(buf_cstr(&f->story), "pvs\n" MAP);
+	buf_clear(&f->story);
+	venv_run(f->venv, mono_add(env_now(&f->env), 10 * US_PER_S));
+	assert_string_equal(buf_cstr(&f->story), "");
+	venv_run(f->venv, mono_add(env_now(&f->env), TOLD_US));
+	assert_string_equal(buf_cstr(&f->story), "lvchange --deltag domus.owner=none --addtag domus.owner=1:7 vg/v\n");
 	/* Nothing is asked of the group: it may not answer when a node is cut off from it. */
 	assert_int_equal(settle(f, storage_unmap(f->storage, &t, on_done, f, &err)), 0);
-	assert_string_equal(buf_cstr(&f->story), "lvchange --deltag domus.owner=none --addtag domus.owner=1:7 vg/v\n" CUT);
+	assert_string_equal(buf_cstr(&f->story), CUT);
+	/* Another node may have it by the time that the tag is due. */
+	f->answers = (struct answer[]){ REPORTS(VOLUME("")), { 0 } };
+	assert_int_equal(settle(f, storage_map(f->storage, &t, on_mapped, f, &err)), 0);
+	assert_int_equal(settle(f, storage_unmap(f->storage, &t, on_done, f, &err)), 0);
+	venv_run(f->venv, mono_add(env_now(&f->env), TOLD_US));
+	assert_string_equal(buf_cstr(&f->story), CUT);
 	f->answers = (struct answer[]){ REPORTS(NEW), { 0 } };
 	assert_int_equal(settle(f, storage_map(f->storage, &t, on_mapped, f, &err)), -ENOENT);
 }
@@ -113,7 +126,7 @@ static void test_untold(void **state)
 	f->answers = (struct answer[]){ REPORTS(REPORT(ROW("u", IMAGE ",domus.base=w", ""))), REPORTS(REPORT(ROW("w", "", ""))),
 					{ "lvchange", "", 5, "no answer\n" }, { 0 } };
 	assert_int_equal(settle(f, storage_map(f->storage, &t, on_mapped, f, &err)), 0);
-	venv_run(f->venv, mono_add(env_now(&f->env), US_PER_S));
+	venv_run(f->venv, mono_add(env_now(&f->env), TOLD_US));
 	assert_non_null(strstr(buf_cstr(&f->story), "lvchange"));
 	assert_null(strstr(buf_cstr(&f->story), "unmap"));
 }
@@ -290,7 +303,7 @@ static void test_told_one_by_one(void **state)
 	while (f->done < 2)
 		assert_true(venv_step(f->venv, (struct mono){ INT64_MAX }));
 	buf_clear(&f->story);
-	end = mono_add(env_now(&f->env), US_PER_S);
+	end = mono_add(env_now(&f->env), TOLD_US);
 	while (venv_step(f->venv, end)) {
 		assert_true(f->running <= 1);
 		n = f->running > n ? f->running : n;
