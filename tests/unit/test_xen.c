@@ -353,6 +353,21 @@ static void test_the_target_is_not_loaded_before_the_source_s_last_write(void **
 	assert_int_equal(fake_writing(&r->a.fake) + fake_writing(&r->b.fake), 0);
 }
 
+static void test_a_target_without_its_device_model_ends_before_the_hand_over(void **state)
+{
+	struct rig *r = *state;
+
+	start_guest(&r->a);
+	begin_migration(&r->a, &r->b, FAST);
+	await_event(&r->b, DOMAIN_EV_LOADED);
+	web(&r->b)->lost_model = true;
+	await_gone(&r->b);
+	assert_non_null(strstr(r->b.why, "device model"));
+	await_state(&r->a, DOMAIN_SENT);
+	step(&r->a, r->a.driver.ops->cont);
+	assert_true(runs(&r->a));
+}
+
 /* At each place of either end the program fails, is killed, or dies with its agent. */
 static void test_a_migration_is_cut_at_each_step(void **state)
 {
@@ -518,6 +533,7 @@ int main(void)
 		TEST(test_an_interrupted_backup_leaves_it_running),
 		TEST(test_what_a_guest_does_itself),
 		TEST(test_the_target_is_not_loaded_before_the_source_s_last_write),
+		TEST(test_a_target_without_its_device_model_ends_before_the_hand_over),
 		TEST(test_a_migration_is_cut_at_each_step),
 		TEST(test_a_change_outlasts_a_reboot),
 		TEST(test_what_xen_lacks_is_named),

@@ -92,6 +92,10 @@ static enum domain_state state_of(struct helper *h, const struct listed *d)
 		STRCPY(h->status.why, "its domain was destroyed outside Domus");
 		return DOMAIN_ENDING;
 	}
+	if (state != DOMAIN_RUNNING && state != DOMAIN_SENT && d->shutdown == SHUT_NO_MODEL) {
+		STRCPY(h->status.why, after_shutdown[d->shutdown].why);
+		return DOMAIN_ENDING;
+	}
 	return state == DOMAIN_RUNNING ? state_of_started(h, d) : state;
 }
 
