@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The QEMU driver: what a guest has used, as the kernel and QEMU count it. */
 #include "qemu_int.h"
+#include "base/line.h"
 #include "net/tap.h"
 
 #include <jansson.h>
@@ -10,16 +11,6 @@
 
 /* Fields of /proc/PID/stat, as proc(5) numbers them. */
 enum { STAT_NAME = 2, STAT_USER = 14, STAT_SYSTEM = 15, STAT_START = 22, STAT_RESIDENT = 24 };
-
-static bool read_line(const char *path, char *ret, int size)
-{
-	FILE *f = fopen(path, "re");
-	bool ok = f && fgets(ret, size, f);
-
-	if (f)
-		fclose(f);
-	return ok;
-}
 
 static uint64_t stat_field(const char *line, int field)
 {
@@ -63,7 +54,7 @@ static uint64_t sum_of_taps(const struct id *uuid, const char *file)
 	for (size_t i = 0; i < SPEC_NICS_MAX; i++) {
 		qemu_tap_name(uuid, i, name);
 		snprintf(path, sizeof(path), "/sys/class/net/%s/statistics/%s", name, file);
-		if (read_line(path, line, sizeof(line)))
+		if (line_read(path, line, sizeof(line)))
 			sum += strtoull(line, NULL, 10);
 	}
 	return sum;
@@ -75,7 +66,7 @@ int qemu_usage_read(const struct domain *d, const json_t *blockstats, struct usa
 	char path[32], stat[1024];
 
 	snprintf(path, sizeof(path), "/proc/%d/stat", d->info.pid);
-	if (!read_line(path, stat, sizeof(stat)))
+	if (!line_read(path, stat, sizeof(stat)))
 		return err_set(ret_err, -ECHILD, "the process of %s is gone", d->info.name);
 	ret->pid = (uint32_t)d->info.pid;
 	count_process(stat, ret);
