@@ -364,7 +364,7 @@ static void test_a_target_without_its_device_model_ends_before_the_hand_over(voi
 	await_gone(&r->b);
 	assert_non_null(strstr(r->b.why, "device model"));
 	await_state(&r->a, DOMAIN_SENT);
-	step(&r->a, r->a.driver.ops->cont);
+	step(&r->a, r->a.driver.ops->resume_source);
 	assert_true(runs(&r->a));
 }
 
