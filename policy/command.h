@@ -93,6 +93,8 @@ struct command {
 	struct repository_task task;	/* CMD_REPOSITORY_TASK */
 	bool damaged, with_facts;
 	bool chain;			/* CMD_IMAGE_IMPORT: see struct volume_task */
+	bool only_new;			/* CMD_GUEST_DEFINE */
+	struct id key, key_sum;		/* of any kind: as in struct request_key; since level 9 */
 	char *policy;			/* CMD_POLICY_SET: owned */
 };
 

@@ -5,7 +5,7 @@
  *
  * CMD_KIND is applied by apply_HANDLER (policy/apply). `level` is the ledger level before which it may
  * not be proposed, 0: none. `fields` are the members of struct command that it uses beside reason,
- * as_of and reads; all others stay zero.
+ * as_of, reads and keys; all others stay zero.
  *
  * A row's place is the command's number in every ledger: a new row goes to the end, and none is ever
  * taken away. This file is included with COMMAND defined by whoever needs a part of the rows. */
@@ -14,7 +14,7 @@
 
 COMMAND(CLUSTER_NAME, cluster_name, "cluster-name", 0, "name")
 /* guest: name, uuid, specification and resources; replaces those of a guest that is stopped */
-COMMAND(GUEST_DEFINE, guest_define, "guest-define", 0, "name guest sum ok")
+COMMAND(GUEST_DEFINE, guest_define, "guest-define", 0, "name guest sum ok only_new")
 COMMAND(GUEST_UNDEFINE, guest_undefine, "guest-undefine", 0, "name ok")
 /* node: a wish for the next start, 0: any; ok: even where a rule speaks against it */
 COMMAND(GUEST_WANT, guest_want, "guest-want", 0, "name desired stop_now node ok")

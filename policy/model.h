@@ -596,6 +596,15 @@ struct policy_version {
 #define MODEL_POLICIES_MAX 10			/* kept */
 #define MODEL_POLICY_MAX   (24 * 1024)		/* bytes of a text: it has to fit into one message */
 
+/* An applied request that had an idempotency key (request_keys.h). */
+struct request_key {
+	struct id key, sum;		/* hashes: of user and key, and of the request */
+	uint64_t index;
+	int64_t time_us;
+	char name[MODEL_NAME_MAX];	/* the command's */
+};
+#define MODEL_KEYS_MAX 4096
+
 struct lookup;
 struct rules;
 
@@ -614,6 +623,7 @@ struct model {
 	VEC(struct repository) repositories;	/* since level 9, as the next two */
 	VEC(struct repository_task) repository_tasks;	/* the newest last */
 	VEC(struct backup_job) backup_jobs;
+	VEC(struct request_key) keys;	/* the newest last; since level 9 */
 	VEC(struct recipient) recipients;	/* of alerts; since level 7 */
 	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
 	uint64_t index;			/* of the last entry applied */

@@ -4,6 +4,8 @@
 
 #include "base/mem.h"
 #include "base/saved.h"
+#include "conditions.h"
+#include "failure.h"
 #include "phrasebook.h"
 #include "several.h"
 #include "suggest.h"
@@ -50,19 +52,36 @@ const struct cli_noun cli_nouns[] = {
 	{ 0 }
 };
 
-int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
+static __attribute__((format(printf, 3, 0))) void complain(struct cli *cli, enum reply_code code, const char *fmt, va_list ap)
 {
 	_cleanup_(buf_free) struct buf safe = { 0 };
-	va_list ap;
 
 	text_safe(&safe, cli->place);
 	buf_str(&safe, cli->place ? ": " : "");
-	va_start(ap, fmt);
 	text_safe_vprintf(&safe, fmt, ap);
-	va_end(ap);
 	fflush(cli->io->out);
 	fprintf(cli->io->err, "domus: %s\n", buf_cstr(&safe));
+	failure_add(cli->failure, code, buf_cstr(&safe));
+}
+
+int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	complain(cli, failure_code_of_exit(exit_code), fmt, ap);
+	va_end(ap);
 	return exit_code;
+}
+
+int cli_fail(struct cli *cli, enum reply_code code, const char *fmt, ...)
+{
+	va_list ap;
+
+	va_start(ap, fmt);
+	complain(cli, code, fmt, ap);
+	va_end(ap);
+	return reply_exit_code(code);
 }
 
 void cli_say(struct cli *cli, const char *fmt, ...)
@@ -99,6 +118,8 @@ static void print_envelope(struct cli *cli, const struct reply *r, const json_t 
 	json_dumpf(all, cli->io->out, JSON_INDENT(2) | JSON_SORT_KEYS | JSON_ENSURE_ASCII);
 	fputc('\n', cli->io->out);
 	json_decref(all);
+	if (cli->failure && cli->failure->out == cli->io->out)
+		cli->failure->has_result = true;
 }
 
 void cli_print_json(struct cli *cli, const struct reply *r, const json_t *result)
@@ -145,7 +166,7 @@ bool cli_try(struct cli *cli, enum method method, json_t *params, struct reply *
 
 	*ret = (struct reply){ .code = connect_quietly(cli, &err) };
 	if (ret->code == REPLY_OK)
-		return client_call(&cli->client, method, params, ret) == REPLY_OK;
+		return conditions_call(cli, method, params, ret) == REPLY_OK;
 	STRCPY(ret->error, err.text);
 	json_decref(params);
 	return false;
@@ -173,8 +194,8 @@ static int call(struct cli *cli, enum method method, json_t *params, bool option
 		json_decref(params);
 		return r;
 	}
-	if (client_call(&cli->client, method, params, ret) == REPLY_OK)
-		return 0;
+	if (conditions_call(cli, method, params, ret) == REPLY_OK)
+		return conditions_end_repeated(cli, ret);
 	if (optional && ret->code == REPLY_BAD_REQUEST) {
 		reply_clear(ret);
 		return call(cli, method, NULL, false, ret);
@@ -182,7 +203,7 @@ static int call(struct cli *cli, enum method method, json_t *params, bool option
 	/* After a failure the caller has nothing to free. */
 	json_decref(TAKE_PTR(ret->root));
 	where(cli, verb, sizeof(verb));
-	return cli_error(cli, reply_exit_code(ret->code), "%s: %s", verb, ret->error);
+	return cli_fail(cli, ret->code, "%s: %s", verb, ret->error);
 }
 
 int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *ret)
@@ -195,22 +216,27 @@ int cli_call_filtered(struct cli *cli, enum method method, json_t *filter, struc
 	return call(cli, method, filter, filter != NULL, ret);
 }
 
-int cli_call_optional(struct cli *cli, enum method method, json_t *given, const char *key)
+int cli_call_compatible(struct cli *cli, enum method method, json_t *given, const char *key, struct reply *ret)
 {
-	_cleanup_(reply_clear) struct reply reply = { 0 };
 	json_auto_t *params = given;
 	char verb[64];
 	int r = cli_connect(cli);
 
-	if (r || client_call(&cli->client, method, json_copy(params), &reply) == REPLY_OK)
-		return r;
-	if (reply.code == REPLY_BAD_REQUEST) {
-		reply_clear(&reply);
-		json_object_del(params, key);
-		return cli_call(cli, method, json_incref(params), &reply);
-	}
+	*ret = (struct reply){ 0 };
+	if (r || conditions_call(cli, method, json_copy(params), ret) == REPLY_OK)
+		return r ?: conditions_end_repeated(cli, ret);
+	json_decref(TAKE_PTR(ret->root));
+	if (ret->code == REPLY_BAD_REQUEST && json_object_del(params, key) == 0)
+		return cli_call(cli, method, json_incref(params), ret);
 	where(cli, verb, sizeof(verb));
-	return cli_error(cli, reply_exit_code(reply.code), "%s: %s", verb, reply.error);
+	return cli_fail(cli, ret->code, "%s: %s", verb, ret->error);
+}
+
+int cli_call_optional(struct cli *cli, enum method method, json_t *params, const char *key)
+{
+	_cleanup_(reply_clear) struct reply reply = { 0 };
+
+	return cli_call_compatible(cli, method, params, key, &reply);
 }
 
 int cli_order(struct cli *cli, enum method method, json_t *params, const char *done)
@@ -458,7 +484,7 @@ static int check_args(struct cli *cli)
 	if (cli->n_args < cli->verb->min || (cli->verb->max >= 0 && cli->n_args > cli->verb->max))
 		return cli_error(cli, EXIT_USAGE, "usage: domus %s%s%s", verb,
 				 cli->verb->args[0] ? " " : "", cli->verb->args);
-	return 0;
+	return conditions_check(cli);
 }
 
 /* @skip: the arguments before the subcommand. */
@@ -486,6 +512,8 @@ static int run_subcommand(struct cli *cli, const struct cli_noun *noun, int skip
 	r = check_args(cli);
 	if (r == 0)
 		r = cli->verb->max == CLI_GUESTS ? several_run(cli) : cli->verb->run(cli);
+	if (r == CONDITIONS_REPEATED)
+		return 0;
 	if (r == EXIT_USAGE)
 		name_signs(cli);
 	if (r == reply_exit_code(REPLY_NOT_FOUND))
@@ -553,9 +581,19 @@ static int answer_foreign_verb(struct cli *cli, int argc, char **argv)
 	return ours ? cli_error(cli, EXIT_USAGE, "unknown command \"%s\"; in Domus that is `domus %s`", argv[at], ours) : 0;
 }
 
+/* The options may not all have been read. */
+static bool wants_json(int argc, char **argv)
+{
+	for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
+		if (!strcmp(argv[i], "--json"))
+			return true;
+	return false;
+}
+
 int cli_main(int argc, char **argv, const struct cli_io *io)
 {
-	struct cli cli = { .io = io };
+	struct failure failure = { .out = io->out };
+	struct cli cli = { .io = io, .failure = &failure };
 	_cleanup_(mem_freep) char **args = NULL;
 	int r;
 
@@ -564,15 +602,18 @@ int cli_main(int argc, char **argv, const struct cli_io *io)
 		return 0;
 	}
 	if (argc > 1 && strcmp(argv[1], "setup") == 0)
-		return cli_setup_exec(&cli, argv + 1);
+		return cli_setup_exec(&(struct cli){ .io = io }, argv + 1);
 	r = answer_foreign_verb(&cli, argc, argv) ?: cli_take_args(&cli, argc, argv);
 	args = cli.args;
 	if (r == 0)
 		r = run(&cli);
 	if (cli.connected)
 		client_close(&cli.client);
+	if (r && wants_json(argc, argv))
+		failure_print(&failure);
 	/* A result that could not be written is none. */
 	if (fflush(io->out) != 0 && r == 0)
 		r = cli_error(&cli, reply_exit_code(REPLY_FAILED), "cannot write the output");
+	buf_free(&failure.message);
 	return r;
 }

@@ -105,6 +105,9 @@ enum cli_option {
 	OPT_MACHINE,
 	OPT_HYPERVISOR,
 	OPT_VERBOSE,
+	OPT_ONLY_NEW,
+	OPT_IF_REVISION,
+	OPT_KEY,
 	OPT_MAX
 };
 typedef unsigned __int128 cli_option_set;
@@ -139,6 +142,8 @@ struct cli {
 	char **args;			/* after noun, verb and options */
 	int n_args;
 	struct several *several;	/* while a verb runs for several guests (several.h) */
+	struct failure *failure;	/* NULL: errors are not kept (failure.h) */
+	bool conditions_met;		/* a request with them has succeeded (conditions.h) */
 	const char *options[OPT_MAX];	/* NULL: not given; "" or its argument */
 };
 
@@ -205,6 +210,10 @@ void cli_say(struct cli *cli, const char *fmt, ...) __attribute__((format(printf
 int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 	__attribute__((format(printf, 3, 4)));
 
+/* The same where the exit status alone does not tell the code for --json; returns the exit status. */
+int cli_fail(struct cli *cli, enum reply_code code, const char *fmt, ...)
+	__attribute__((format(printf, 3, 4)));
+
 /* Connects, unless that is done. 0, or the exit code after the error was told. */
 int cli_connect(struct cli *cli);
 /*
@@ -216,7 +225,9 @@ int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *
 int cli_call_filtered(struct cli *cli, enum method method, json_t *filter, struct reply *ret);
 /* As cli_call, but nothing is printed. False: no agent answers, or it refuses as @ret says. */
 bool cli_try(struct cli *cli, enum method method, json_t *params, struct reply *ret);
-/* As cli_call, without a result. If the agent refuses the parameters, it is asked again without @key. */
+/* As cli_call. If the agent refuses the parameters, it is asked again without @key. */
+int cli_call_compatible(struct cli *cli, enum method method, json_t *params, const char *key, struct reply *ret);
+/* The same without a result. */
 int cli_call_optional(struct cli *cli, enum method method, json_t *params, const char *key);
 /* The same for an order of which only the success is of interest; prints @done if not NULL. */
 int cli_order(struct cli *cli, enum method method, json_t *params, const char *done);

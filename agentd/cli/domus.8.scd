@@ -36,12 +36,26 @@ Options may appear anywhere after _COMMAND_.
 	Print a JSON object. *result* holds the requested data; *index* and *term* identify the last change that the node knows.
 	*current* is false if the node has no quorum or has not caught up, so that newer changes may exist.
 	*age_ms* is the time since its last contact with a quorum, or -1 for never.
-	Times are microseconds since 1970, UTC. Errors are still printed as text on standard error.
+	Times are microseconds since 1970, UTC.
+	After a failure without a result, it prints {"error": {"code", "message"}} on one line. The codes are stable, and *domus-api*(7) lists them.
+	The message is also on standard error. *setup*, and a failure of ssh, print only that.
 
 *--current*
 	For commands that list or show: wait until the result includes every change that any node had acknowledged before the query.
 	This normally takes at most half a second. If the node cannot confirm it within 5 seconds, the command exits with 5 and gives the reason:
 	the node has no quorum or has not caught up, or some node runs an older agent without this feature.
+
+*--if-revision* _N_
+	For *guest define*, *set*, *edit*, *disk*, *nic*, *media*, *rename*, *delete*, *undefine*, *migrate*, and those of *--idempotency-key*:
+	refuse with 4 unless the guest still has this _revision_, which *guest show --json* gives.
+	Every change raises it, also one of the guest's state.
+
+*--only-new*
+	For *guest define* and *guest create*: refuse with 4 if a guest of that name exists.
+
+*--idempotency-key* _KEY_
+	For *guest start*, *stop*, *shutdown*, *destroy*, *reboot* and *reset* of one guest. If you have made the same request with _KEY_ in the last 24 hours, on any node,
+	the command changes nothing, waits for nothing, and exits with 0. So it can be run again after exit status 6. A different request with that key is refused with 4.
 
 *--socket* _SUFFIX_
 	Connect to the agent with this socket suffix, if several run on one host. The environment variable *DOMUS_SOCKET* does the same.

@@ -93,6 +93,9 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_MACHINE] = { "--machine", "NAME", "choose one of several machines in an OVF" },
 	[OPT_HYPERVISOR] = { "--hypervisor", "NAME", "qemu or xen; default: xen if all nodes run it" },
 	[OPT_VERBOSE] = { "--verbose", NULL, "also list the minor settings that are left out" },
+	[OPT_ONLY_NEW] = { "--only-new", NULL, "refuse if a guest of that name exists" },
+	[OPT_IF_REVISION] = { "--if-revision", "N", "refuse unless the guest still has this revision (guest show --json)" },
+	[OPT_KEY] = { "--idempotency-key", "KEY", "do nothing if this request was applied with KEY in the last 24 hours" },
 	[OPT_POWER_ON] = { "--power-on", NULL, "power the node on again after fencing" },
 	[OPT_DRY_RUN] = { "--dry-run", NULL, "only show what would be done" },
 };

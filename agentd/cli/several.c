@@ -125,6 +125,10 @@ int several_run(struct cli *cli)
 
 	if (cli->n_args == 1 && !is_pattern(cli->args[0]))
 		return cli->verb->run(cli);
+	if (cli_flag(cli, OPT_IF_REVISION) || cli_flag(cli, OPT_KEY))
+		return cli_error(cli, EXIT_USAGE,
+				 "%s %s: --if-revision and --idempotency-key are for one guest",
+				 cli->noun, cli->verb->name);
 	cli->several = &s;
 	ret = choose(cli) ?: run_all(cli);
 	cli->several = NULL;

@@ -23,6 +23,8 @@
 #define POOL		MAY(NAME, pool)
 #define SIZE		NEEDS_NUMBER(size, 1, SIZE_MAX_BYTES)
 #define AS_OF		MAY_NUMBER(as_of, 1, INT64_MAX)
+#define KEY		MAY(TEXT, idempotency_key)
+#define IF_REVISION	MAY_NUMBER(if_revision, 1, INT64_MAX)
 #define COUNTS		MAY_NUMBER(keep_last, 0, 1000), MAY_NUMBER(hourly, 0, 1000), MAY_NUMBER(daily, 0, 1000), \
 			MAY_NUMBER(weekly, 0, 1000), MAY_NUMBER(monthly, 0, 1000)
 #define OF_SNAPSHOT	POOL, MAY(NAME, name), MAY(NAME, guest), NEEDS(NAME, snapshot)
@@ -80,7 +82,8 @@ static void engine_changed(void *ctx)
 struct api *api_new(const struct env *env, struct engine *engine, api_reply_fn *reply_fn, void *ctx)
 {
 	static const struct dispatch_ops ops = {
-		.stamp = stamp, .reply = reply, .ask = ask, .answered = answered
+		.stamp = stamp, .reply = reply, .ask = ask, .answered = answered,
+		.answer_first = api_answer_repeated
 	};
 	struct api *api = mem_new(struct api);
 
@@ -144,7 +147,8 @@ static void order_done(void *ctx, const struct err *err, uint64_t index)
 
 	call->abandon = NULL;
 	if (err->code) {
-		call_fail_err(call, err);
+		if (!api_answer_repeated(call_ctx(call), call) && !api_answer_changed(call_ctx(call), call, err))
+			call_fail_err(call, err);
 		return;
 	}
 	if (call->applied) {
@@ -183,7 +187,7 @@ bool api_order(struct api *api, struct call *call, struct command *c)
 	struct err err = {0};
 	int r;
 
-	r = engine_submit(api->engine, c, order_done, call, &id, &err);
+	r = api_add_conditions(call, c, &err) ?: engine_submit(api->engine, c, order_done, call, &id, &err);
 	command_free(c);
 	if (r < 0) {
 		call_fail(call, reply_code_of_errno(r), "%s", err.text);

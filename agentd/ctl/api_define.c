@@ -169,6 +169,10 @@ static void order_define(struct api *api, struct call *call, enum command_kind k
 
 	if (!draft_read(api, call, false, &d))
 		return;
+	if (call->params.only_new && d.old) {
+		call_fail(call, REPLY_EXISTS, "guest %s already exists", d.old->name);
+		return;
+	}
 	if (spec_level(d.wanted) > 4 || (d.old && d.old->spec_level)) {
 		spec_replace_disks(d.wanted, NULL, d.before);
 		spec_inherit(d.wanted, NULL, d.before);
@@ -176,6 +180,7 @@ static void order_define(struct api *api, struct call *call, enum command_kind k
 	spec_complete(d.wanted);
 	c = api_command(api, call, kind);
 	c.sum = engine_model(api->engine)->level >= 5 ? sum_of(d.text) : 0;
+	c.only_new = call->params.only_new && engine_model(api->engine)->level >= 9;
 	STRCPY(c.from, call->params.from);
 	c.size = call->params.version;
 	c.guest = definition_of_spec(d.wanted, d.cpu);

@@ -64,6 +64,12 @@ void api_order_late(void *ctx, struct call *call);
 /* An order that names nothing but call's guest, its kind and what the caller has set in @c. */
 struct command api_command(struct api *api, const struct call *call, enum command_kind kind);
 
+/* api_conditions.c. Adds the call's idempotency_key and if_revision to @c; 0 or -EBADMSG. */
+int api_add_conditions(const struct call *call, struct command *c, struct err *ret_err);
+/* True: the call is answered, since its key is taken; or since @err means that its guest has changed. */
+bool api_answer_repeated(void *ctx, struct call *call);
+bool api_answer_changed(struct api *api, struct call *call, const struct err *err);
+
 /* NULL: it has been answered that there is no such record. */
 const struct guest *api_guest(struct api *api, struct call *call);
 const struct node *api_node(struct api *api, struct call *call);

@@ -280,6 +280,6 @@ void dispatch_request(struct dispatch *d, struct ipc_client *client, const struc
 	vec_push(&d->calls, call);
 	if (current)
 		handle_when_current(d, call);
-	else
+	else if (!d->ops->answer_first || !d->ops->answer_first(d->ctx, call))
 		call->method->handle(d->ctx, call);
 }

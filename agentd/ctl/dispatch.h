@@ -65,6 +65,8 @@ struct dispatch_ops {
 	/* As engine_ask and engine_answered, for `current`. */
 	int (*ask)(void *ctx, uint64_t *ret_ticket, struct err *ret_err);
 	int (*answered)(void *ctx, uint64_t ticket, struct err *ret_err);
+	/* Before the handler; true: it has answered the call. May be NULL. */
+	bool (*answer_first)(void *ctx, struct call *call);
 };
 
 /* @methods, @ops, @ctx outlive it; @ctx is what the handlers get. */

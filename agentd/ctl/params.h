@@ -42,7 +42,9 @@ struct params {
 	bool softdog;
 	char profile[PARAMS_NAME_MAX];
 	char nodes[1024], reboot[16];
-	bool only_domus;
+	bool only_domus, only_new;
+	char idempotency_key[256];
+	uint64_t if_revision;
 	uint64_t version, level, device, retries, delay_s, patience_s;
 	struct json_t *spec, *text, *data, *facts, *params;	/* borrowed from the request */
 };

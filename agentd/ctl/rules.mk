@@ -3,11 +3,11 @@
 ROOMS += ctl
 ctl.dir := agentd/ctl
 ctl.may := base policy hypervisor spec guard engine alert repository proto outline cluster storage fence
-ctl.pkg := libqb jansson glib-2.0
+ctl.pkg := libqb jansson glib-2.0 libcrypto
 ctl.adapters := ctl.c ipc.c qb_loop.c
 ctl.units := dispatch check api_ledger api_agree api_refuse ipc
 test_ipc.may := client
-ctl.units += api_lookup
+ctl.units += api_lookup api_conditions
 ctl.units += meter pool_route
 ctl.units += definitions
 test_definitions.may := arena

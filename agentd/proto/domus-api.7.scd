@@ -53,6 +53,13 @@ with _not-quorate_ when that cannot be shown within 5 s.
 
 _as_of_ is the index of the state from which a request was planned: the request is refused with _busy_ when a node or a guest has changed since.
 
+_if_revision_ is the _revision_ of *guest.show*: the request is refused with _changed_ unless the guest still has it. With _only_new_, *guest.define* is refused with _exists_ if the
+guest exists. Until all agents know ledger level 9, only the node that is asked checks that.
+
+_idempotency_key_ is a line of up to 255 bytes, and belongs to the caller's user. A request that repeats an applied one, with the same method and parameters, changes nothing and answers
+{index, name?, repeated: true}, on every node. A different request with that key is refused with _key-reused_. A refused request leaves its key free. The ledger keeps a key for
+24 hours, and at most the newest 4,096. Keys need ledger level 9.
+
 @METHODS@
 
 # RECORDS
@@ -150,6 +157,9 @@ together migrate as one, and a guest remembers its _home_ (*failback* in *domus-
 |  exists, refused, busy
 :  4
 :  not possible in this state, or not now
+|  changed, key-reused
+:  4
+:  _if_revision_ or _idempotency_key_ does not fit
 |  not-quorate
 :  5
 :  the node has no quorum, or has not caught up

@@ -6,7 +6,8 @@
  * METHOD_KIND is answered by api_HANDLER (agentd/ctl). `role` is what the caller must be allowed: READ
  * only looks, OPERATE changes something or reaches into a guest, ROOT makes the agent read, write or run
  * what the caller names, or tells secrets. `help` says what it does and what the result is; domus-api(7)
- * has it from here. agentd/ctl/params.h explains the parameters.
+ * has it from here. agentd/ctl/params.h explains the parameters. KEY and IF_REVISION are only for
+ * a method whose whole effect is one call of api_order.
  *
  * This file is included with METHOD defined by whoever needs a part of the rows. */
 
@@ -36,12 +37,12 @@ METHOD(OUTLINE, outline, "outline", READ,
        "all that planning needs, without secrets; brief: without the guests that are stopped and "
        "are to stay so, except `guest`",
        MAY(BOOL, brief), MAY(NAME, guest))
-METHOD(ARM, arm, "arm", OPERATE, "policy fences, recovers and moves by itself again")
-METHOD(DISARM, disarm, "disarm", OPERATE, "policy keeps its hands off until `arm`")
+METHOD(ARM, arm, "arm", OPERATE, "policy fences, recovers and moves by itself again", KEY)
+METHOD(DISARM, disarm, "disarm", OPERATE, "policy keeps its hands off until `arm`", KEY)
 METHOD(GUARD_ON, guard_on, "guard.on", OPERATE,
-       "each node that can arms its watchdog: see domus-guard(7)", MAY(BOOL, softdog))
+       "each node that can arms its watchdog: see domus-guard(7)", MAY(BOOL, softdog), KEY)
 METHOD(GUARD_OFF, guard_off, "guard.off", OPERATE,
-       "no node freezes its guests any more, and expiry proves nothing")
+       "no node freezes its guests any more, and expiry proves nothing", KEY)
 METHOD(GUARD_STATUS, guard_status, "guard.status", READ,
        "{on, softdog, frozen, timing, nodes: [{name, state, guard: {armed, settled, index, "
        "watchdog, watchdog_s, why_not, ttl_ms, wait_ms, wait, test: {state, index, watchdog, "
@@ -50,7 +51,7 @@ METHOD(GUARD_STATUS, guard_status, "guard.status", READ,
 METHOD(GUARD_TEST, guard_test, "guard.test", OPERATE,
        "lets the watchdog of an empty node reset it; guard.status has the result after its boot. "
        "dry_run only checks, and answers {here}: whether that is the node that was asked",
-       NEEDS(NODE, node), MAY(BOOL, dry_run))
+       NEEDS(NODE, node), MAY(BOOL, dry_run), KEY)
 
 METHOD(CLUSTER_INIT, cluster_init, "cluster.init", OPERATE,
        "gives birth to a cluster on the node that is asked; answers when it is open",
@@ -67,18 +68,18 @@ METHOD(CLUSTER_TIMING, cluster_timing, "cluster.timing", READ,
 METHOD(CLUSTER_SET_TIMING, cluster_set_timing, "cluster.set-timing", OPERATE,
        "steady or fast, for leases, watchdogs and fencing; it does not change corosync's token. "
        "dry_run only checks",
-       NEEDS(NAME, profile), MAY(BOOL, dry_run))
+       NEEDS(NAME, profile), MAY(BOOL, dry_run), KEY)
 METHOD(CLUSTER_LEAVE, cluster_leave, "cluster.leave", OPERATE,
        "that node, or the one that is asked; goes on until node.list does not have it; force: "
        "though it has the only copy of a volume",
-       MAY(NODE, node), MAY(BOOL, force))
+       MAY(NODE, node), MAY(BOOL, force), KEY)
 
 METHOD(UPDATE_BEGIN, update_begin, "update.begin", ROOT,
        "begins or resumes an update of the hosts (domus-update(7)); nodes: names, by commas; "
        "reboot: auto, always or never",
-       MAY(TEXT, nodes), MAY(TEXT, reboot), MAY(BOOL, only_domus), MAY(BOOL, dry_run))
+       MAY(TEXT, nodes), MAY(TEXT, reboot), MAY(BOOL, only_domus), MAY(BOOL, dry_run), KEY)
 METHOD(UPDATE_CANCEL, update_cancel, "update.cancel", OPERATE,
-       "ends it, after a host that has begun to install")
+       "ends it, after a host that has begun to install", KEY)
 METHOD(UPDATE_SHOW, update_show, "update.show", READ, "UPDATE: the present one, or the last")
 
 METHOD(NODE_LIST, node_list, "node.list", READ, "[NODE]")
@@ -86,29 +87,29 @@ METHOD(NODE_SHOW, node_show, "node.show", READ,
        "NODE and {only_here:[{pool, name, guest}]}: the volumes that no other node reaches",
        NEEDS(NODE, node))
 METHOD(NODE_DRAIN, node_drain, "node.drain", OPERATE, "its guests leave it, and it takes none",
-       NEEDS(NODE, node), AS_OF, MAY(BOOL, with_disks))
+       NEEDS(NODE, node), AS_OF, MAY(BOOL, with_disks), KEY)
 METHOD(NODE_ACTIVATE, node_activate, "node.activate", OPERATE, "ends a drain or a shutdown",
-       NEEDS(NODE, node))
+       NEEDS(NODE, node), KEY)
 METHOD(NODE_SHUTDOWN, node_shutdown, "node.shutdown", OPERATE,
        "that node, or the one that is asked: its guests leave it as rules say, and it takes none "
        "in this life; stop: guests that would migrate "
        "stop, and start elsewhere",
-       MAY(NODE, node), MAY(BOOL, stop), AS_OF)
+       MAY(NODE, node), MAY(BOOL, stop), AS_OF, KEY)
 METHOD(NODE_FENCE, node_fence, "node.fence", OPERATE, "switches its power off by its fence device",
-       NEEDS(NODE, node))
+       NEEDS(NODE, node), KEY)
 METHOD(NODE_CONFIRM_OFF, node_confirm_off, "node.confirm-off", OPERATE,
-       "a person has seen that the lost node is off", NEEDS(NODE, node))
+       "a person has seen that the lost node is off", NEEDS(NODE, node), KEY)
 METHOD(NODE_REMOVE, node_remove, "node.remove", OPERATE,
        "of one that is gone for good; goes on until node.list does not have it; force: as in "
        "cluster.leave",
-       NEEDS(NODE, node), MAY(BOOL, force))
+       NEEDS(NODE, node), MAY(BOOL, force), KEY)
 METHOD(NODE_REPLACE, node_replace, "node.replace", OPERATE,
        "the same, and the successor votes in its place", NEEDS(NODE, node), NEEDS(NAME, successor),
-       MAY(BOOL, force))
+       MAY(BOOL, force), KEY)
 METHOD(FACTS_SET, facts_set, "facts.set", OPERATE,
        "of a node or a guest: {name:text}, values as people write them: 2, true, [ssd, 10g], else "
        "a text; \"\" takes the fact away",
-       MAY(NODE, node), MAY_AS(NAME, "guest", name), NEEDS(OBJECT, facts))
+       MAY(NODE, node), MAY_AS(NAME, "guest", name), NEEDS(OBJECT, facts), IF_REVISION, KEY)
 
 METHOD(FENCE_LIST, fence_list, "fence.list", READ,
        "[{node, agent, power_on, params:[key], trust, asked_us, off_s, why, devices?}]; the "
@@ -118,18 +119,18 @@ METHOD(FENCE_SET, fence_set, "fence.set", ROOT,
        "asks the device and sets it; agent \"\": the node has none; params: {key:value}; force: "
        "though it does not answer",
        NEEDS(NODE, node), NEEDS(TEXT, agent), MAY(OBJECT, params), MAY(BOOL, power_on),
-       MAY(BOOL, force))
+       MAY(BOOL, force), KEY)
 METHOD(FENCE_TEST, fence_test, "fence.test", OPERATE,
        "asks one of the node's devices now; default: the first", NEEDS(NODE, node),
        MAY_NUMBER(device, 1, 8))
 METHOD(FENCE_ADD, fence_add, "fence.add", ROOT,
        "as fence.set, for a further device; level 0: a fabric device", NEEDS(NODE, node),
-       NEEDS_NUMBER(level, 0, 9), NEEDS(NAME, agent), MAY(OBJECT, params), MAY(BOOL, force))
+       NEEDS_NUMBER(level, 0, 9), NEEDS(NAME, agent), MAY(OBJECT, params), MAY(BOOL, force), KEY)
 METHOD(FENCE_REMOVE, fence_remove, "fence.remove", ROOT, "removes a further device",
-       NEEDS(NODE, node), NEEDS_NUMBER(device, 1, 8))
+       NEEDS(NODE, node), NEEDS_NUMBER(device, 1, 8), KEY)
 METHOD(FENCE_TUNE, fence_tune, "fence.tune", ROOT, "sets all three; see domus-fencing(7)",
        NEEDS(NODE, node), MAY_NUMBER(retries, 0, 10), MAY_NUMBER(delay_s, 0, 600),
-       MAY_NUMBER(patience_s, 1, 3600))
+       MAY_NUMBER(patience_s, 1, 3600), KEY)
 METHOD(FENCE_SHOW, fence_show, "fence.show", READ,
        "{node, retries, delay_s, patience_s, unfenced, devices:[{device, level, agent, outlet, "
        "params:[key], trust, asked_us, why}]}",
@@ -146,12 +147,12 @@ METHOD(ALERT_LIST, alert_list, "alert.list", READ,
        "are never told")
 METHOD(ALERT_SET, alert_set, "alert.set", ROOT,
        "adds or replaces a recipient; program: mail, webhook or an absolute path",
-       NEEDS(NAME, name), NEEDS_AS(TEXT, "program", path), MAY(OBJECT, params))
+       NEEDS(NAME, name), NEEDS_AS(TEXT, "program", path), MAY(OBJECT, params), KEY)
 METHOD(ALERT_REMOVE, alert_remove, "alert.remove", ROOT,
-       "removes a recipient with its waiting alerts", NEEDS(NAME, name))
+       "removes a recipient with its waiting alerts", NEEDS(NAME, name), KEY)
 METHOD(ALERT_TEST, alert_test, "alert.test", OPERATE,
        "this node sends a test; it is over when `tested` has reached the order's index",
-       NEEDS(NAME, name))
+       NEEDS(NAME, name), KEY)
 METHOD(PARAMS_DIFF, params_diff, "params.diff", ROOT,
        "[key]: where the parameters of that node's fence device, or of the recipient `name`, "
        "differ "
@@ -173,9 +174,9 @@ METHOD(POOL_PROBE, pool_probe, "pool.probe", ROOT,
        "[name]: what the node that is asked finds in a place that need not be a pool yet",
        NEEDS(NAME, name), NEEDS(NAME, backend), NEEDS(TEXT, path))
 METHOD(POOL_CREATE, pool_create, "pool.create", ROOT, "the node that is asked must see the path",
-       NEEDS(NAME, name), MAY(NAME, backend), NEEDS(TEXT, path))
+       NEEDS(NAME, name), MAY(NAME, backend), NEEDS(TEXT, path), KEY)
 METHOD(POOL_DELETE, pool_delete, "pool.delete", OPERATE, "no volume and no guest may be of it",
-       NEEDS(NAME, name))
+       NEEDS(NAME, name), KEY)
 
 METHOD(VOLUME_LIST, volume_list, "volume.list", READ,
        "[VOLUME]; only those of that pool, name and guest, where given", POOL, MAY(NAME, name),
@@ -185,42 +186,42 @@ METHOD(VOLUME_CREATE, volume_create, "volume.create", OPERATE,
        "volume.list says so; beside: POOL/NAME of volumes, by commas, that one node must reach "
        "together with the new one",
        POOL, NEEDS(NAME, name), SIZE, MAY(NAME, format), MAY(BOOL, sparse), MAY(BOOL, shared),
-       MAY(TEXT, beside))
+       MAY(TEXT, beside), KEY)
 METHOD(VOLUME_DELETE, volume_delete, "volume.delete", OPERATE, "wipe: zero or discard", POOL,
-       NEEDS(NAME, name), MAY(NAME, wipe))
+       NEEDS(NAME, name), MAY(NAME, wipe), KEY)
 METHOD(VOLUME_RESIZE, volume_resize, "volume.resize", OPERATE, "to that many bytes", POOL,
-       NEEDS(NAME, name), SIZE)
+       NEEDS(NAME, name), SIZE, KEY)
 METHOD(VOLUME_RENAME, volume_rename, "volume.rename", OPERATE, "gives it another name", POOL,
-       NEEDS(NAME, name), NEEDS(NAME, to))
+       NEEDS(NAME, name), NEEDS(NAME, to), KEY)
 METHOD(VOLUME_CLONE, volume_clone, "volume.clone", OPERATE,
        "name: of the copy; without from_pool both are of one pool. force: a thin copy of a stopped "
        "guest's disk, after which that guest cannot start",
        POOL, NEEDS(NAME, name), NEEDS(NAME, from), MAY(NAME, from_pool), MAY(NAME, snapshot),
-       MAY(NAME, format), MAY(BOOL, thin), MAY(BOOL, force))
+       MAY(NAME, format), MAY(BOOL, thin), MAY(BOOL, force), KEY)
 METHOD(VOLUME_CANCEL, volume_cancel, "volume.cancel", OPERATE,
-       "cancels a running copy, import or export", POOL, NEEDS(NAME, name))
+       "cancels a running copy, import or export", POOL, NEEDS(NAME, name), KEY)
 METHOD(VOLUME_ADOPT, volume_adopt, "volume.adopt", ROOT,
        "what lies in the pool by that name, as the node that is asked sees it, is a volume from "
        "now on; format: iso for a CD",
-       POOL, NEEDS(NAME, name), MAY(BOOL, shared), MAY(NAME, format))
+       POOL, NEEDS(NAME, name), MAY(BOOL, shared), MAY(NAME, format), KEY)
 METHOD(VOLUME_FORGET, volume_forget, "volume.forget", OPERATE,
-       "it is no volume any more; what lies in the pool stays", POOL, NEEDS(NAME, name))
+       "it is no volume any more; what lies in the pool stays", POOL, NEEDS(NAME, name), KEY)
 METHOD(SNAPSHOT_CREATE, snapshot_create, "snapshot.create", OPERATE,
        "of a volume, or of all that only this guest writes. Like all changes of a volume it goes "
        "on until "
        "`doing` is null; then `reason` says why it was not done, "
        "or nothing",
-       OF_SNAPSHOT)
-METHOD(SNAPSHOT_DELETE, snapshot_delete, "snapshot.delete", OPERATE, "likewise", OF_SNAPSHOT)
+       OF_SNAPSHOT, KEY)
+METHOD(SNAPSHOT_DELETE, snapshot_delete, "snapshot.delete", OPERATE, "likewise", OF_SNAPSHOT, KEY)
 METHOD(SNAPSHOT_REVERT, snapshot_revert, "snapshot.revert", OPERATE,
-       "likewise; a guest also gets the definition of that moment", OF_SNAPSHOT)
+       "likewise; a guest also gets the definition of that moment", OF_SNAPSHOT, KEY)
 METHOD(IMAGE_IMPORT, image_import, "image.import", ROOT,
        "a new volume of a file on the node that is asked, or of a web server's; beside: as in "
        "volume.create",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), MAY(TEXT, sha256),
-       MAY(TEXT, beside))
+       MAY(TEXT, beside), KEY)
 METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node that is asked",
-       POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format))
+       POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), KEY)
 
 METHOD(GUEST_LIST, guest_list, "guest.list", READ,
        "[GUEST]; usage: asks all nodes, and gives each guest the key usage (see top in domus(8))",
@@ -239,46 +240,48 @@ METHOD(GUEST_PAGE, guest_page, "guest.page", READ,
        MAY(NAME, name))
 METHOD(GUEST_DEFINE, guest_define, "guest.define", OPERATE,
        "spec: an object as in domus-guest(5), or its text; {index, name}",
-       NEEDS(OBJECT_OR_TEXT, spec), MAY(BOOL, force))
+       NEEDS(OBJECT_OR_TEXT, spec), MAY(BOOL, force), MAY(BOOL, only_new), IF_REVISION, KEY)
 METHOD(GUEST_CHANGE, guest_change, "guest.change", OPERATE,
        "spec: the whole definition for its next start. A running guest takes at once what it can, "
        "unless later. "
        "Refused if the definition is newer than revision. guest.show tells the outcome: changing, "
        "change_failed",
        NEEDS(OBJECT_OR_TEXT, spec), MAY_NUMBER_AS("revision", index, 1, INT64_MAX),
-       MAY(BOOL, later), MAY(BOOL, force))
+       MAY(BOOL, later), MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_RENAME, guest_rename, "guest.rename", OPERATE, "only when it is stopped",
-       NEEDS(NAME, name), NEEDS(NAME, to), MAY(BOOL, force))
+       NEEDS(NAME, name), NEEDS(NAME, to), MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_REBOOT, guest_reboot, "guest.reboot", OPERATE,
-       "a stop and a start; now: without asking the guest", NEEDS(NAME, name), MAY(BOOL, now))
+       "a stop and a start; now: without asking the guest", NEEDS(NAME, name), MAY(BOOL, now),
+       IF_REVISION, KEY)
 METHOD(GUEST_RESET, guest_reset, "guest.reset", OPERATE, "presses its reset button",
-       NEEDS(NAME, name), MAY(BOOL, force))
+       NEEDS(NAME, name), MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_UNDEFINE, guest_undefine, "guest.undefine", OPERATE, "only when it is stopped or held",
-       NEEDS(NAME, name), MAY(BOOL, force))
+       NEEDS(NAME, name), MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_START, guest_start, "guest.start", OPERATE,
        "sets what is wanted; guest.show tells the rest; force: though rules speak against it",
-       NEEDS(NAME, name), MAY_AS(NODE, "on", node), MAY(BOOL, force), AS_OF)
+       NEEDS(NAME, name), MAY_AS(NODE, "on", node), MAY(BOOL, force), AS_OF, IF_REVISION, KEY)
 METHOD(GUEST_STOP, guest_stop, "guest.stop", OPERATE, "likewise; now: without asking the guest",
-       NEEDS(NAME, name), MAY(BOOL, now), MAY(BOOL, force))
+       NEEDS(NAME, name), MAY(BOOL, now), MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_PAUSE, guest_pause, "guest.pause", OPERATE, "likewise", NEEDS(NAME, name),
-       MAY(BOOL, force))
+       MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_RESUME, guest_resume, "guest.resume", OPERATE, "likewise", NEEDS(NAME, name),
-       MAY(BOOL, force))
+       MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_MIGRATE, guest_migrate, "guest.migrate", OPERATE, "likewise", NEEDS(NAME, name),
        MAY_AS(NODE, "to", node), AS_OF, MAY(BOOL, force), MAY(BOOL, with_disks), MAY(BOOL, plain),
-       MAY_NUMBER_AS("mib_per_s", size, 1, 1000000), MAY_NUMBER_AS("streams", max, 1, 16))
+       MAY_NUMBER_AS("mib_per_s", size, 1, 1000000), MAY_NUMBER_AS("streams", max, 1, 16),
+       IF_REVISION, KEY)
 METHOD(GUEST_INSTALL, guest_install, "guest.install", OPERATE,
        "marks a stopped guest as being installed on its first disk, see domus-install(7); answers: "
        "an ISO in its drives, of that disk's pool, which is deleted at the end. GUEST then has "
        "installation:{phase, attempt}",
-       NEEDS(NAME, name), MAY_AS(NAME, "answers", from))
+       NEEDS(NAME, name), MAY_AS(NAME, "answers", from), IF_REVISION, KEY)
 METHOD(GUEST_STAY, guest_stay, "guest.stay", OPERATE,
-       "cancels its migration, unless that is handed over", NEEDS(NAME, name))
+       "cancels its migration, unless that is handed over", NEEDS(NAME, name), IF_REVISION, KEY)
 METHOD(GUEST_MANAGE, guest_manage, "guest.manage", OPERATE,
        "manager: domus, pacemaker or nobody. Orders for Pacemaker's guests need force",
-       NEEDS(NAME, name), NEEDS_AS(NAME, "manager", to))
+       NEEDS(NAME, name), NEEDS_AS(NAME, "manager", to), IF_REVISION, KEY)
 METHOD(GUEST_CLEAR, guest_clear, "guest.clear", OPERATE,
-       "forgets its failures; a held one is tried anew", NEEDS(NAME, name))
+       "forgets its failures; a held one is tried anew", NEEDS(NAME, name), IF_REVISION, KEY)
 METHOD(GUEST_CONSOLE, guest_console, "guest.console", OPERATE,
        "{node, here, path, vnc}: the sockets of the serial console and of the screen, when the "
        "guest is on the node that is asked",
@@ -297,35 +300,36 @@ METHOD(TEMPLATE_ADD, template_add, "template.add", OPERATE,
        "a version above last, which becomes current; the volumes of spec are copies that no guest "
        "has, and cannot change from now on; guest: what it is a copy of",
        NEEDS(NAME, name), NEEDS_NUMBER(version, 1, UINT32_MAX), NEEDS(OBJECT_OR_TEXT, spec),
-       MAY(NAME, guest), MAY_AS(TEXT, "note", path))
+       MAY(NAME, guest), MAY_AS(TEXT, "note", path), KEY)
 METHOD(TEMPLATE_USE, template_use, "template.use", OPERATE, "that version becomes current",
-       NEEDS(NAME, name), NEEDS_NUMBER(version, 1, UINT32_MAX))
+       NEEDS(NAME, name), NEEDS_NUMBER(version, 1, UINT32_MAX), KEY)
 METHOD(TEMPLATE_DELETE, template_delete, "template.delete", OPERATE,
        "that version, or all; their volumes stay", NEEDS(NAME, name),
-       MAY_NUMBER(version, 1, UINT32_MAX))
+       MAY_NUMBER(version, 1, UINT32_MAX), KEY)
 METHOD(TEMPLATE_INSTANCE, template_instance, "template.instance", OPERATE,
        "as guest.define, of a new guest; GUEST then has template:{name, version, deleted}",
        NEEDS(OBJECT_OR_TEXT, spec), NEEDS_AS(NAME, "template", from),
-       NEEDS_NUMBER(version, 1, UINT32_MAX))
+       NEEDS_NUMBER(version, 1, UINT32_MAX), IF_REVISION, KEY)
 
 METHOD(GUEST_SAVE, guest_save, "guest.save", OPERATE,
        "saves its memory and ends it; with snapshot it goes on. GUEST then has saved, memories or "
        "save_failed",
-       NEEDS(NAME, name), MAY(NAME, snapshot))
+       NEEDS(NAME, name), MAY(NAME, snapshot), IF_REVISION, KEY)
 METHOD(MEMORY_DISCARD, memory_discard, "memory.discard", OPERATE,
-       "the saved guest boots at its next start", NEEDS(NAME, name))
+       "the saved guest boots at its next start", NEEDS(NAME, name), IF_REVISION, KEY)
 METHOD(MEMORY_SHARE, memory_share, "memory.share", OPERATE,
        "a fresh clone of the saved guest `from` gets that memory", NEEDS(NAME, name),
-       NEEDS(NAME, from))
+       NEEDS(NAME, from), KEY)
 METHOD(BACKUP_CREATE, backup_create, "backup.create", OPERATE,
        "path: a repository's name, or for root any directory. GUEST's key backups tells the "
        "outcome: see domus-backup(7)",
-       NEEDS(NAME, name), MAY(TEXT, path), MAY(BOOL, full))
+       NEEDS(NAME, name), MAY(TEXT, path), MAY(BOOL, full), KEY)
 METHOD(BACKUP_SCHEDULE, backup_schedule, "backup.schedule", OPERATE,
        "a backup each day at that minute of UTC, and how many are kept; none: no schedule",
-       NEEDS(NAME, name), MAY(TEXT, path), COUNTS, MAY_NUMBER_AS("minute", at, 0, 1439))
+       NEEDS(NAME, name), MAY(TEXT, path), COUNTS, MAY_NUMBER_AS("minute", at, 0, 1439),
+       IF_REVISION, KEY)
 METHOD(BACKUP_CANCEL, backup_cancel, "backup.cancel", OPERATE, "cancels a running or failed backup",
-       NEEDS(NAME, name))
+       NEEDS(NAME, name), KEY)
 
 METHOD(BACKUP_LIST, backup_list, "backup.list", READ,
        "{backups:[BACKUP], total, free, configurations:[{cluster_id, file}]}, read by a node that "
@@ -335,13 +339,13 @@ METHOD(BACKUP_VERIFY, backup_verify, "backup.verify", OPERATE,
        "begins a task (repository.task) that reads one backup, or all; with an id, guest is the "
        "backup's directory",
        NEEDS(NAME, repository), MAY(NAME, guest), MAY_AS(NAME, "id", snapshot),
-       MAY_AS(NAME, "disk", from))
+       MAY_AS(NAME, "disk", from), KEY)
 METHOD(BACKUP_DELETE, backup_delete, "backup.delete", OPERATE,
        "likewise; deletes a full backup with its incremental ones", NEEDS(NAME, repository),
-       NEEDS(NAME, guest), NEEDS_AS(NAME, "id", snapshot))
+       NEEDS(NAME, guest), NEEDS_AS(NAME, "id", snapshot), KEY)
 METHOD(BACKUP_PRUNE, backup_prune, "backup.prune", OPERATE,
        "likewise; deletes what backup.list shows as expired", NEEDS(NAME, repository),
-       MAY(NAME, guest))
+       MAY(NAME, guest), KEY)
 METHOD(BACKUP_CLAIMS, backup_claims, "backup.claims", READ,
        "for a client that reads that directory itself: the cluster's id, its guests' uuids and "
        "names, and the retention that applies there",
@@ -355,7 +359,7 @@ METHOD(BACKUP_IMPORT, backup_import, "backup.import", ROOT,
        "as image.import, of a backup's file and its backing files; a node that sees the repository "
        "reads them",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), MAY(NAME, repository),
-       MAY(TEXT, beside))
+       MAY(TEXT, beside), KEY)
 METHOD(GUEST_RESTORE, guest_restore, "guest.restore", ROOT,
        "as guest.define, in one step with swaps: {POOL/NAME: RESTORED,KEPT}, by which the volume "
        "RESTORED gets that name, and the replaced one is called KEPT. facts replace the guest's. "
@@ -363,12 +367,12 @@ METHOD(GUEST_RESTORE, guest_restore, "guest.restore", ROOT,
        NEEDS(OBJECT_OR_TEXT, spec), MAY_AS(NAME, "id", snapshot), MAY_AS(OBJECT, "swaps", params),
        MAY(OBJECT, facts), MAY_AS(OBJECT, "schedule", data), MAY_AS(NAME, "template", from),
        MAY_NUMBER(version, 0, UINT32_MAX), MAY_NUMBER_AS("revision", index, 0, INT64_MAX),
-       MAY(TEXT, cpu), MAY(BOOL, force), MAY(BOOL, dry_run))
+       MAY(TEXT, cpu), MAY(BOOL, force), MAY(BOOL, dry_run), KEY)
 METHOD(GUEST_RECOVERY, guest_recovery, "guest.recovery", ROOT,
        "state: none, drill, pending or done, which GUEST then has as recovery. apply does not "
        "start a drill's guest. A pending one starts only with force, and is not backed up. A "
        "cluster restore leaves one that is done alone",
-       NEEDS(NAME, name), NEEDS_AS(NAME, "state", to))
+       NEEDS(NAME, name), NEEDS_AS(NAME, "state", to), KEY)
 
 METHOD(BACKUP_JOB_LIST, backup_job_list, "backup.job.list", READ,
        "[{the parameters of backup.job.set, next_us, verify_us, damaged, covers:[{name, due_us, "
@@ -378,12 +382,12 @@ METHOD(BACKUP_JOB_SET, backup_job_set, "backup.job.set", OPERATE,
        NEEDS(NAME, name), NEEDS(NAME, repository), NEEDS(TEXT, guests), MAY(TEXT, except),
        MAY_AS(TEXT, "at", times), MAY_NUMBER(every_min, 0, 1440), MAY(TEXT, zone), COUNTS,
        MAY_NUMBER_AS("mib_per_s", size, 0, 1000000), MAY_NUMBER(verify_days, 0, 1000),
-       MAY(BOOL, disabled))
+       MAY(BOOL, disabled), KEY)
 METHOD(BACKUP_JOB_DELETE, backup_job_delete, "backup.job.delete", OPERATE, "its backups stay",
-       NEEDS(NAME, name))
+       NEEDS(NAME, name), KEY)
 METHOD(BACKUP_JOB_RUN, backup_job_run, "backup.job.run", OPERATE,
        "its backups are due now; with verify, its verification is", NEEDS(NAME, name),
-       MAY_AS(BOOL, "verify", full))
+       MAY_AS(BOOL, "verify", full), KEY)
 
 METHOD(REPOSITORY_LIST, repository_list, "repository.list", READ,
        "[{name, path, id, read_only, passphrase, adopted_us, seen_by:[node], missing_on:[node], "
@@ -391,14 +395,14 @@ METHOD(REPOSITORY_LIST, repository_list, "repository.list", READ,
 METHOD(REPOSITORY_CREATE, repository_create, "repository.create", ROOT,
        "the node that is asked marks the directory, or takes the mark that it has. For an existing "
        "repository it sets read_only; force: it takes a new mark",
-       NEEDS(NAME, name), NEEDS(TEXT, path), MAY(BOOL, read_only), MAY(BOOL, force))
+       NEEDS(NAME, name), NEEDS(TEXT, path), MAY(BOOL, read_only), MAY(BOOL, force), KEY)
 METHOD(REPOSITORY_DELETE, repository_delete, "repository.delete", ROOT,
-       "forgets it; the directory stays as it is", NEEDS(NAME, name))
+       "forgets it; the directory stays as it is", NEEDS(NAME, name), KEY)
 METHOD(REPOSITORY_SET_KEY, repository_set_key, "repository.set-key", ROOT,
        "the key for the stored configuration, and its salt, in hex: see domus-backup(7)",
-       NEEDS(NAME, name), NEEDS_AS(TEXT, "key", digest), NEEDS_AS(TEXT, "salt", id))
+       NEEDS(NAME, name), NEEDS_AS(TEXT, "key", digest), NEEDS_AS(TEXT, "salt", id), KEY)
 METHOD(REPOSITORY_ADOPT, repository_adopt, "repository.adopt", ROOT,
-       "all backups that it has now count as this cluster's", NEEDS(NAME, name))
+       "all backups that it has now count as this cluster's", NEEDS(NAME, name), KEY)
 METHOD(REPOSITORY_TASK, repository_task, "repository.task", READ,
        "{action, node, ended, ok, result} of the task that began at this index",
        NEEDS_NUMBER(index, 1, INT64_MAX))
@@ -433,7 +437,7 @@ METHOD(POLICY_SHOW, policy_show, "policy.show", READ,
 METHOD(POLICY_SET, policy_set, "policy.set", OPERATE,
        "the rules from now on (domus-rules(5)), all zones named; force: though they contradict "
        "themselves or the cluster",
-       NEEDS(OBJECT_OR_TEXT, text), MAY(BOOL, force), AS_OF)
+       NEEDS(OBJECT_OR_TEXT, text), MAY(BOOL, force), AS_OF, KEY)
 
 METHOD(LEDGER_STATUS, ledger_status, "ledger.status", READ, "LEDGER")
 METHOD(LEDGER_VERIFY, ledger_verify, "ledger.verify", OPERATE,

@@ -44,6 +44,8 @@ enum role method_role(enum method m)
 #define SIZE				     "size"
 #define COUNTS				     "keep_last?", "hourly?", "daily?", "weekly?", "monthly?"
 #define AS_OF				     "as_of?"
+#define KEY				     "idempotency_key?"
+#define IF_REVISION			     "if_revision?"
 #define OF_SNAPSHOT			     "pool?", "name?", "guest?", "snapshot"
 
 static const struct {
@@ -76,6 +78,8 @@ static const char *const reply_code_names[REPLY_CODE_MAX] = {
 	[REPLY_UNKNOWN] = "unknown",
 	[REPLY_NO_AGENT] = "no-agent",
 	[REPLY_DENIED] = "denied",
+	[REPLY_CHANGED] = "changed",
+	[REPLY_KEY_REUSED] = "key-reused",
 };
 TABLE_DEFINE(reply_code, enum reply_code, REPLY_CODE_MAX)
 
@@ -91,6 +95,8 @@ static const int exit_codes[REPLY_CODE_MAX] = {
 	[REPLY_UNKNOWN] = 6,
 	[REPLY_NO_AGENT] = 7,
 	[REPLY_DENIED] = 8,
+	[REPLY_CHANGED] = 4,
+	[REPLY_KEY_REUSED] = 4,
 };
 
 int reply_exit_code(enum reply_code code)

@@ -13,7 +13,7 @@
 
 /* Limits on what a client may send. */
 #define PROTO_REQUEST_MAX    (128 * 1024)	/* bytes of a request's JSON text */
-#define PROTO_PARAMS_MAX     16			/* of one method */
+#define PROTO_PARAMS_MAX     20			/* of one method */
 #define PROTO_DEPTH_MAX	     16			/* nested objects and arrays */
 #define PROTO_CONNECTIONS    64
 #define PROTO_UNDER_WAY	     16			/* unanswered requests of one connection */
@@ -65,6 +65,8 @@ enum reply_code {
 	REPLY_UNKNOWN,		/* timed out: it may still happen */
 	REPLY_NO_AGENT,		/* made by the client: nobody answers here */
 	REPLY_DENIED,
+	REPLY_CHANGED,		/* the guest does not have the revision if_revision */
+	REPLY_KEY_REUSED,	/* the idempotency key is a different request's */
 	REPLY_CODE_MAX,
 	REPLY_CODE_INVALID = -1
 };

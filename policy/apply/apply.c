@@ -3,6 +3,8 @@
  * holds. */
 #include "apply_priv.h"
 
+#include "policy/request_keys.h"
+
 #include <string.h>
 
 static apply_fn *const handlers[COMMAND_KIND_MAX] = {
@@ -54,6 +56,8 @@ int model_apply(struct model *m, const struct apply_at *at, const struct command
 	clock_on(m, at);
 	if (c->kind < 0 || c->kind >= COMMAND_KIND_MAX || c->n_reads > COMMAND_READS_MAX)
 		return err_set(ret_err, -EINVAL, "no such command");
+	if (request_key_check(m, c, ret_err) < 0)
+		return -EALREADY;
 	for (size_t i = 0; i < c->n_reads; i++)
 		if (!read_holds(m, &c->reads[i]))
 			return err_set(ret_err, -ESTALE,
@@ -64,6 +68,8 @@ int model_apply(struct model *m, const struct apply_at *at, const struct command
 	if (c->as_of && changed_since(m, c->as_of))
 		return err_set(ret_err, -EBUSY, "a guest or a node has changed since this was planned: plan again");
 	rc = handlers[c->kind](m, c, ret_err);
+	if (rc == 0)
+		request_key_keep(m, c);
 	node_forget_leavers(m);
 	return rc;
 }

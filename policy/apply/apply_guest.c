@@ -160,6 +160,8 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 
 	if (!c->guest)
 		return err_set(ret_err, -EINVAL, "define: no guest is given");
+	if (c->only_new && model_guest(m, c->guest->name))
+		return err_set(ret_err, -EEXIST, "guest %s already exists", c->guest->name);
 	if (apply_check_manager(model_guest(m, c->guest->name), c, ret_err) < 0)
 		return -EBUSY;
 	rc = check_definition(m, c->guest, ret_err);

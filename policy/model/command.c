@@ -127,6 +127,9 @@ static const struct field command_rows[] = {
 	ROW(111, BOOL, command, chain, .since = 9),
 	ROW(112, U32, command, keep_last, .since = 9),
 	ROW(113, U32, command, hourly, .since = 9),
+	ROW(114, BOOL, command, only_new, .since = 9),
+	ROW(115, ID, command, key, .since = 9),
+	ROW(116, ID, command, key_sum, .since = 9),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

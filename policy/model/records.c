@@ -668,6 +668,13 @@ static bool put_operation(struct map *map, void *record)
 	return op->id != 0;
 }
 
+static const struct field key_rows[] = {
+	ROW(1, U64, request_key, index, ALWAYS),   ROW(2, ID, request_key, key, ALWAYS),
+	TEXT(3, request_key, name, ALWAYS),        ROW(4, ID, request_key, sum, ALWAYS),
+	ROW(5, I64, request_key, time_us, ALWAYS),
+};
+static const struct record_type key_record = RECORD(request_key, key_rows);
+
 static const struct field model_rows[] = {
 	LIST(54, model, backup_jobs, MODEL_JOBS_MAX, backup_job_record, .since = 9),
 	TEXT(1, model, cluster, ALWAYS),
@@ -685,6 +692,7 @@ static const struct field model_rows[] = {
 	ROW(241, BOOL, model, guard.softdog, .since = 7),
 	MAP(151, guests, guest_record, put_guest),
 	ROW(2, U64, model, index, ALWAYS),
+	LIST(57, model, keys, MODEL_KEYS_MAX, key_record, .since = 9),
 	ROW(5, U32, model, level),
 	LIST(152, model, members, MODEL_MEMBERS_MAX, member_record, ALWAYS),
 	ROW(153, U64, model, next_event, ALWAYS),

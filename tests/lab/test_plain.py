@@ -136,9 +136,9 @@ def ask(node: Node, command: str, fine: set[int]) -> None:
     assert shown.stdout.strip() or (shown.returncode and shown.stderr.strip()), f"domus {command} says nothing"
     told = node.exec("domus", *command.split(), "--json", check=False)
     assert told.returncode == shown.returncode, f"domus {command} --json: {told.returncode}: {told.stderr}"
-    if told.stdout or not told.returncode:
-        answer = json.loads(told.stdout)
-        assert "result" in answer or command.startswith("image describe"), command      # that one asks no agent
+    answer = json.loads(told.stdout)
+    failed = told.returncode and "error" in answer
+    assert "result" in answer or failed or command.startswith("image describe"), command      # that one asks no agent
 
 
 def read_all(node: Node, without: set[str] = frozenset()) -> None:

@@ -11,7 +11,9 @@
 #define MANUAL "agentd/cli/domus.8.scd"
 
 /* Described once, for all verbs. */
-#define GENERAL (OPT(JSON) | OPT(SOCKET) | OPT(HELP) | OPT(CURRENT) | OPT(NO_WAIT) | OPT(YES))
+#define GENERAL \
+	(OPT(JSON) | OPT(SOCKET) | OPT(HELP) | OPT(CURRENT) | OPT(NO_WAIT) | OPT(YES) | \
+	 OPT(IF_REVISION) | OPT(ONLY_NEW) | OPT(KEY))
 
 /* A heading as people see it: without the marks of bold and underlined words. */
 static char *heading(const char *line)

@@ -44,9 +44,10 @@ static void test_exit_codes(void **state)
 		const char *code;
 		int exit_code;
 	} promised[] = {
-		{ "ok", 0 },      { "failed", 1 },   { "bad-request", 2 }, { "not-found", 3 },
-		{ "exists", 4 },  { "refused", 4 },  { "busy", 4 },        { "not-quorate", 5 },
-		{ "unknown", 6 }, { "no-agent", 7 }, { "denied", 8 },
+		{ "ok", 0 },         { "failed", 1 },   { "bad-request", 2 }, { "not-found", 3 },
+		{ "exists", 4 },     { "refused", 4 },  { "busy", 4 },        { "not-quorate", 5 },
+		{ "unknown", 6 },    { "no-agent", 7 }, { "denied", 8 },      { "changed", 4 },
+		{ "key-reused", 4 },
 	};
 
 	(void)state;

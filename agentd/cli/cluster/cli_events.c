@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus events: what has happened, and what happens from now on. */
 #include "event_filter.h"
+#include "cli/failure.h"
 #include "cli/show.h"
 
 #include "base/mem.h"
@@ -32,6 +33,7 @@ static void print_events_json(struct cli *cli, const json_t *events)
 	json_t *ev;
 	size_t i;
 
+	cli->failure->has_result = true; /* readers take each line for an event */
 	json_array_foreach(events, i, ev) {
 		json_dumpf(ev, cli->io->out, JSON_COMPACT | JSON_SORT_KEYS | JSON_ENSURE_ASCII);
 		fputc('\n', cli->io->out);

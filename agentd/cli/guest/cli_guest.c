@@ -332,7 +332,8 @@ static int run_fact(struct cli *cli)
 	return facts_set(cli, "guest");
 }
 
-#define CHANGES (OPT(LATER) | OPT(FORCE))
+#define CONDITIONS (OPT(IF_REVISION) | OPT(KEY))
+#define CHANGES (OPT(LATER) | OPT(FORCE) | OPT(IF_REVISION))
 const struct cli_verb cli_guest_verbs[] = {
 	{ "list", "", 0, 0, OPT(CURRENT), "list all guests", guest_list, 0 },
 	{ "show", "GUEST", 1, 1, OPT(CURRENT), "show one guest", guest_show, 0 },
@@ -342,26 +343,26 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "nic", "add|remove|set GUEST BRIDGE|NIC [KEY=VALUE...]", 2, -1, CHANGES, "change its NICs: add web1 br0, set web1 net0 vlan=10", guest_nic, 0 },
 	{ "media", "GUEST insert VOLUME|eject [DRIVE]", 2, 4, CHANGES, "insert or eject an ISO", guest_media, 0 },
 	{ "edit", "GUEST [FILE|-]", 1, 2, CHANGES, "edit its definition, or replace it with FILE", guest_edit, 0 },
-	{ "rename", "GUEST NEW", 2, 2, OPT(FORCE), "rename a stopped guest", run_rename, 0 },
+	{ "rename", "GUEST NEW", 2, 2, OPT(IF_REVISION) | OPT(FORCE), "rename a stopped guest", run_rename, 0 },
 	{ "clone", "GUEST NEW [KEY=VALUE...]", 2, -1, OPT(THIN) | OPT(SNAPSHOT), "clone a stopped guest, with a new uuid and new MAC addresses", guest_clone, 0 },
-	{ "delete", "GUEST...", 1, CLI_GUESTS, OPT(DISKS) | OPT(YES) | OPT(FORCE), "delete a stopped guest; --disks also deletes its volumes", guest_delete, 0 },
-	{ "define", "FILE|-", 1, 1, OPT(FORCE) | OPT(DRY_RUN) | OPT(ORIGIN) | OPT(VERBOSE) | FOREIGN_OPTIONS,
+	{ "delete", "GUEST...", 1, CLI_GUESTS, OPT(IF_REVISION) | OPT(DISKS) | OPT(YES) | OPT(FORCE), "delete a stopped guest; --disks also deletes its volumes", guest_delete, 0 },
+	{ "define", "FILE|-", 1, 1, OPT(IF_REVISION) | OPT(ONLY_NEW) | OPT(FORCE) | OPT(DRY_RUN) | OPT(ORIGIN) | OPT(VERBOSE) | FOREIGN_OPTIONS,
 	  "define a guest from a file: JSON, xl, libvirt, Proxmox, .vmx, OVF", run_define, 0 },
-	{ "create", "FILE|-", 1, 1, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE) | OPT(VERBOSE) | FOREIGN_OPTIONS, "define a guest from a file, and start it", run_create, 0 },
+	{ "create", "FILE|-", 1, 1, OPT(ONLY_NEW) | OPT(NO_WAIT) | OPT(ON) | OPT(FORCE) | OPT(VERBOSE) | FOREIGN_OPTIONS, "define a guest from a file, and start it", run_create, 0 },
 	{ "adopt", "DOMAIN", 1, 1, OPT(DRY_RUN) | OPT(FORCE), "take over a running domain of xl on this host, without a reboot", run_adopt, OPT(ADOPT) },
-	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(FORCE), "remove a stopped guest, and keep its volumes", guest_undefine, 0 },
-	{ "start", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "start it on the best node, and keep it running", run_start,
+	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(IF_REVISION) | OPT(FORCE), "remove a stopped guest, and keep its volumes", guest_undefine, 0 },
+	{ "start", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "start it on the best node, and keep it running", run_start,
 	  0 },
-	{ "stop", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "shut it down by ACPI; power it off after a timeout",
+	{ "stop", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "shut it down by ACPI; power it off after a timeout",
 	  run_stop, 0 },
-	{ "shutdown", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "same as stop", run_stop, 0 },
-	{ "destroy", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "power it off at once, like stop --now; it deletes nothing", run_stop, OPT(NOW) },
-	{ "reboot", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(NOW), "shut it down and start it, with its pending changes", run_reboot, 0 },
+	{ "shutdown", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "same as stop", run_stop, 0 },
+	{ "destroy", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(FORCE), "power it off at once, like stop --now; it deletes nothing", run_stop, OPT(NOW) },
+	{ "reboot", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(NOW), "shut it down and start it, with its pending changes", run_reboot, 0 },
 	{ "save", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORGET), "hibernate it: save its memory to disk, and stop it", guest_save, 0 },
-	{ "reset", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "press its reset button", run_reset, 0 },
+	{ "reset", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(FORCE), "press its reset button", run_reset, 0 },
 	{ "pause", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "pause it", run_pause, 0 },
 	{ "resume", "GUEST...", 1, CLI_GUESTS, OPT(NO_WAIT) | OPT(FORCE), "resume a paused guest", run_resume, 0 },
-	{ "migrate", "GUEST [NODE]", 1, 2, OPT(NO_WAIT) | OPT(FORCE) | OPT(WITH_DISKS) | OPT(PLAIN) | OPT(BANDWIDTH) | OPT(STREAMS) | OPT(CANCEL),
+	{ "migrate", "GUEST [NODE]", 1, 2, OPT(IF_REVISION) | OPT(NO_WAIT) | OPT(FORCE) | OPT(WITH_DISKS) | OPT(PLAIN) | OPT(BANDWIDTH) | OPT(STREAMS) | OPT(CANCEL),
 	  "live-migrate it", run_migrate,
 	  0 },
 	{ "install", "NAME [KEY=VALUE...]", 1, -1, INSTALL_OPTIONS, "install a new guest from an ISO, a cloud image or the network", guest_install, 0 },

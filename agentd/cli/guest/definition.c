@@ -114,7 +114,10 @@ int definition_order(struct cli *cli, enum method method, json_t *given, struct 
 	if (spec_parse(json_string_value(text), json_string_length(text), &spec, NULL) == 0)
 		code = definition_make_state(cli, spec, &made);
 	if (code == 0)
-		code = cli_call(cli, method, json_incref(params), ret);
+		code = cli_flag(cli, OPT_ONLY_NEW)
+			       ? cli_call(cli, method, json_incref(params), ret)
+			       : cli_call_compatible(cli, method, json_incref(params), "only_new",
+						     ret);
 	if (code == 0)
 		machine_warn(cli, ret->result);
 	return made_end(cli, &made, code);
@@ -144,6 +147,8 @@ int definition_send(struct cli *cli, const char *text, size_t len, struct reply 
 		return send_instance(cli, params, ret);
 	if (!strcmp(cli->verb->name, "define")) /* the --force of other verbs is about the start */
 		cli_forced(cli, params);
+	if (cli_flag(cli, OPT_ONLY_NEW) || !strcmp(cli->verb->name, "clone"))
+		json_object_set_new(params, "only_new", json_true());
 	return definition_order(cli, METHOD_GUEST_DEFINE, params, ret);
 }
 

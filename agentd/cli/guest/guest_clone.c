@@ -90,8 +90,8 @@ int clone_check_new(struct cli *cli, const char *name)
 				 &r) == REPLY_OK;
 
 	reply_clear(&r);
-	return there ? cli_error(cli, EXIT_REFUSED, "%s %s: guest %s already exists", cli->noun,
-				 cli->verb->name, name)
+	return there ? cli_fail(cli, REPLY_EXISTS, "%s %s: guest %s already exists", cli->noun,
+				cli->verb->name, name)
 		     : 0;
 }
 

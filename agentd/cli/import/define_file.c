@@ -2,6 +2,7 @@
  * domus guest define and create: from a file of any format to a guest. */
 #include "disk_import.h"
 #include "foreign_file.h"
+#include "cli/guest/change.h"
 #include "cli/guest/definition.h"
 #include "cli/guest/guest_verbs.h"
 
@@ -71,6 +72,8 @@ static int check_replaced(struct bring *b)
 	_cleanup_(reply_clear) struct reply old = { 0 };
 	const json_t *volumes;
 
+	if (cli_flag(b->cli, OPT_ONLY_NEW) && b->cli->connected)
+		return clone_check_new(b->cli, name);
 	if (cli_flag(b->cli, OPT_DRY_RUN) || cli_flag(b->cli, OPT_FORCE))
 		return 0;
 	client_call(&b->cli->client, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name), &old);
@@ -78,10 +81,10 @@ static int check_replaced(struct bring *b)
 	for (size_t i = 0; i < b->all.n; i++)
 		if (volume_find(volumes, &b->all.v[i].volume))
 			return 0;
-	return json_array_size(volumes) ? cli_error(b->cli, EXIT_REFUSED,
-						    "guest %s: guest %s already exists with other "
-						    "disks; add --name, or --force to replace it",
-						    b->cli->verb->name, name)
+	return json_array_size(volumes) ? cli_fail(b->cli, REPLY_EXISTS,
+						   "guest %s: guest %s already exists with other "
+						   "disks; add --name, or --force to replace it",
+						   b->cli->verb->name, name)
 					: 0;
 }
 

@@ -246,7 +246,9 @@ static void warn_of_old_cpu(struct install *in, const json_t *old)
 static int define(struct install *in)
 {
 	struct reply r;
-	int ret = cli_call(in->cli, METHOD_GUEST_DEFINE, json_pack("{s:O}", "spec", in->spec), &r);
+	int ret = cli_call_compatible(in->cli, METHOD_GUEST_DEFINE,
+				      json_pack("{s:O, s:b}", "spec", in->spec, "only_new", 1),
+				      "only_new", &r);
 
 	if (ret == 0)
 		warn_of_old_cpu(in, json_object_get(r.result, "old_cpu"));

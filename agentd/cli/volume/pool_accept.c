@@ -103,9 +103,9 @@ static int accept_pool(struct cli *cli, const json_t *pool)
 	if (dir < 0)
 		return cli_error(cli, 1, "cannot open %s: %s", path, strerror(errno));
 	if (faccessat(dir, POOL_MARK, F_OK, 0) == 0)
-		ret = cli_error(cli, reply_exit_code(REPLY_EXISTS),
-				"%s on this node has a pool's mark already; nothing was changed",
-				path);
+		ret = cli_fail(cli, REPLY_EXISTS,
+			       "%s on this node has a pool's mark already; nothing was changed",
+			       path);
 	else
 		ret = confirm(cli, path) ?: accept_directory(cli, path, dir);
 	close(dir);

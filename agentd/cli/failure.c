@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Errors as JSON. */
+#include "failure.h"
+
+#include "base/mem.h"
+
+#include <jansson.h>
+
+#define MESSAGE_MAX 16384
+
+enum reply_code failure_code_of_exit(int exit_code)
+{
+	if (exit_code == reply_exit_code(REPLY_REFUSED))
+		return REPLY_REFUSED; /* several codes have this exit status */
+	for (enum reply_code code = 0; code < REPLY_CODE_MAX; code++)
+		if (reply_exit_code(code) == exit_code)
+			return code;
+	return REPLY_FAILED;
+}
+
+void failure_add(struct failure *f, enum reply_code code, const char *line)
+{
+	if (!f || code == REPLY_OK || f->message.len > MESSAGE_MAX)
+		return;
+	f->code = f->code ?: code;
+	buf_printf(&f->message, "%s%s", f->message.len ? "\n" : "", line);
+}
+
+void failure_print(const struct failure *f)
+{
+	json_auto_t *object = NULL;
+
+	if (f->has_result || f->code == REPLY_OK)
+		return;
+	object = json_pack("{s:{s:s, s:o?}}", "error", "code", reply_code_text(f->code), "message",
+			   json_string(f->message.data));
+	json_dumpf(object, f->out, JSON_SORT_KEYS | JSON_ENSURE_ASCII);
+	fputc('\n', f->out);
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * A run's errors, kept for the JSON object that --json prints after a failure. */
+#ifndef DOMUS_CLI_FAILURE_H
+#define DOMUS_CLI_FAILURE_H
+
+#include "base/buf.h"
+#include "proto/methods.h"
+
+#include <stdio.h>
+
+struct failure {
+	FILE *out;            /* the run's standard output; inner subcommands may have another */
+	bool has_result;      /* it has one there, so it gets no second object */
+	enum reply_code code; /* of the first error; REPLY_OK: none yet */
+	struct buf message;   /* a line for each error; the owner frees it */
+};
+
+/* The code of an error that the command line finds itself. REPLY_OK for 0. */
+enum reply_code failure_code_of_exit(int exit_code);
+
+/* Keeps one line. Does nothing if @f is NULL or @code is REPLY_OK. */
+void failure_add(struct failure *f, enum reply_code code, const char *line);
+
+/* Prints {"error": {code, message}} on one line, unless there is a result or no error. Blocks. */
+void failure_print(const struct failure *f);
+
+#endif
