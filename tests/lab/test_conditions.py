@@ -26,8 +26,7 @@ def test_a_key_holds_on_every_node_and_after_a_restart(cluster: Cluster) -> None
     cluster.ask("guest", "destroy", "once")
     index = domus(second, *start)["index"]
     third.power_off()
-    third.power_on()
-    wait_for(lambda: third.exec("domus", "status", "--current", check=False).returncode == 0, 60, "n3 has caught up", 0.2)
+    cluster.repair()
     assert domus(third, *start) == {"index": index, "name": "once", "repeated": True}
     assert error(third, "guest", "reboot", *start[2:]) == (4, "key-reused")
     assert cluster.guest("once")["desired"] == "stopped"

@@ -72,6 +72,9 @@ What a script or an operator may notice after an update from an earlier release:
 *Help and messages are reworded*
 	*domus help* shows one screen, and *domus help all* the full list. Human-readable texts have changed. Commands, options, exit codes and JSON keys have not, so scripts should use *--json*.
 
+*With --json, a failure prints an object*
+	It has the key _error_, where standard output was empty before. Exit codes and standard error are the same.
+
 *Foreign files are read as their programs read them*
 	For the same file, *guest define*, *image describe* and *import pacemaker* can give another disk order, bus, machine type, boot order or Secure Boot setting than before. Check with *--dry-run* before you define an existing guest again from its old file.
 
