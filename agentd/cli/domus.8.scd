@@ -4,7 +4,7 @@ domus(8)
 
 # NAME
 
-domus - manage a cluster of QEMU/KVM guests
+domus - manage a cluster of KVM and Xen guests
 
 # SYNOPSIS
 

@@ -53,7 +53,7 @@ static bool is_needed(const struct check_facts *f, enum program program)
 
 	if (program == PROGRAM_FENCE)
 		return !has_fence_device(f->model);
-	if (self && self->arbiter)
+	if ((self && self->arbiter) || (program == PROGRAM_QEMU && f->host.xen))
 		return false;
 	return !uses[program].backend || has_pool(f->model, uses[program].backend);
 }

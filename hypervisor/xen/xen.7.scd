@@ -16,7 +16,7 @@ The agent chooses its driver when it starts. It stays with QEMU while guests of 
 
 . Install _domus-xen_. That brings the hypervisor.
 . Give dom0 a fixed size: add *dom0_mem=2G,max:2G* to GRUB_CMDLINE_XEN_DEFAULT in _/etc/default/grub.d/xen.cfg_, and run *update-grub*. Domus never shrinks dom0.
-. Reboot into Xen, and run *domus setup*.
+. Reboot into Xen, and run *domus setup*. Where corosync runs already, use *domus cluster init* and *cluster join*.
 
 Debian's service _xendomains_ saves all domains at shutdown and restores them at boot, so it could run a guest a second time. *setup* turns that off in _/etc/default/xendomains_. *domus check* reports it, and also a guest's file in _/etc/xen/auto_.
 
@@ -28,12 +28,13 @@ A guest of *xl* that may be stopped:
 
 ```
 xl shutdown -w web1
+rm -f /etc/xen/auto/web1.cfg
 domus pool create default --lvm vg0
 domus guest define /etc/xen/web1.cfg --adopt --hypervisor xen
 domus guest start web1
 ```
 
-Remove the guest's link in _/etc/xen/auto_. The definition keeps the type and the names of the disks. A kernel from the host must be on each node, under the same path. A file of VMware, Proxmox or KVM gives an HVM guest, and so does *guest install*.
+Remove that link on every host, or xendomains starts a second copy at boot. The definition keeps the type and the names of the disks; a file without *type* gives a PV guest, as with *xl*. A kernel from the host must be on each node, under the same path. A file of VMware, Proxmox or KVM gives an HVM guest, and so does *guest install*.
 
 These keys of *domus-guest*(5) are for Xen:
 

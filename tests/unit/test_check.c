@@ -499,6 +499,11 @@ static void test_programs(void **state)
 	f->facts.host.lacks = 1u << PROGRAM_BWRAP | 1u << PROGRAM_LVM | 1u << PROGRAM_FENCE;
 	finds(f, SEVERITY_WARNING, "this node", "bwrap is missing");
 	assert_non_null(strstr(f->found.v[0].remedy, "bubblewrap"));
+	f->facts.host.lacks = 1u << PROGRAM_QEMU;
+	finds(f, SEVERITY_ERROR, "this node", "qemu-system-x86_64 is missing");
+	f->facts.host.xen = f->facts.host.dom0 = f->facts.host.dom0_fixed = true;
+	check(f);
+	assert_int_equal(f->found.n, 0);
 	f->facts.host.lacks = 1u << PROGRAM_QEMU_IMG | 1u << PROGRAM_FENCE;
 	finds(f, SEVERITY_ERROR, "this node", "qemu-img is missing");
 	model_node(f->model, 1)->arbiter = true;

@@ -25,7 +25,8 @@ int reach_find_screen(struct cli *cli, struct reply *ret)
 	if (r || !cli_bool(ret->result, "here") || *cli_str(ret->result, "vnc"))
 		return r;
 	return cli_error(cli, EXIT_REFUSED,
-			 "guest %s: %s has no screen: it was started with \"vnc\": false",
+			 "guest %s: %s has no screen: it was started with \"vnc\": false, "
+			 "or is a PV or PVH guest of Xen",
 			 cli->verb->name, cli->args[0]);
 }
 
