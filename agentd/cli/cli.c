@@ -118,8 +118,7 @@ static void print_envelope(struct cli *cli, const struct reply *r, const json_t 
 	json_dumpf(all, cli->io->out, JSON_INDENT(2) | JSON_SORT_KEYS | JSON_ENSURE_ASCII);
 	fputc('\n', cli->io->out);
 	json_decref(all);
-	if (cli->failure && cli->failure->out == cli->io->out)
-		cli->failure->has_result = true;
+	failure_note_result(cli->failure, cli->io->out);
 }
 
 void cli_print_json(struct cli *cli, const struct reply *r, const json_t *result)
@@ -183,9 +182,18 @@ static json_t *with_current(const struct cli *cli, enum method method, json_t *p
 	return params;
 }
 
-static int call(struct cli *cli, enum method method, json_t *params, bool optional, struct reply *ret)
+/* After a failure the caller has nothing to free. */
+static int tell_refusal(struct cli *cli, struct reply *r)
 {
 	char verb[64];
+
+	json_decref(TAKE_PTR(r->root));
+	where(cli, verb, sizeof(verb));
+	return cli_fail(cli, r->code, "%s: %s", verb, r->error);
+}
+
+static int call(struct cli *cli, enum method method, json_t *params, bool optional, struct reply *ret)
+{
 	int r = cli_connect(cli);
 
 	params = with_current(cli, method, params);
@@ -200,10 +208,7 @@ static int call(struct cli *cli, enum method method, json_t *params, bool option
 		reply_clear(ret);
 		return call(cli, method, NULL, false, ret);
 	}
-	/* After a failure the caller has nothing to free. */
-	json_decref(TAKE_PTR(ret->root));
-	where(cli, verb, sizeof(verb));
-	return cli_fail(cli, ret->code, "%s: %s", verb, ret->error);
+	return tell_refusal(cli, ret);
 }
 
 int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *ret)
@@ -219,17 +224,15 @@ int cli_call_filtered(struct cli *cli, enum method method, json_t *filter, struc
 int cli_call_compatible(struct cli *cli, enum method method, json_t *given, const char *key, struct reply *ret)
 {
 	json_auto_t *params = given;
-	char verb[64];
 	int r = cli_connect(cli);
 
 	*ret = (struct reply){ 0 };
 	if (r || conditions_call(cli, method, json_copy(params), ret) == REPLY_OK)
 		return r ?: conditions_end_repeated(cli, ret);
-	json_decref(TAKE_PTR(ret->root));
-	if (ret->code == REPLY_BAD_REQUEST && json_object_del(params, key) == 0)
-		return cli_call(cli, method, json_incref(params), ret);
-	where(cli, verb, sizeof(verb));
-	return cli_fail(cli, ret->code, "%s: %s", verb, ret->error);
+	if (ret->code != REPLY_BAD_REQUEST || json_object_del(params, key) < 0)
+		return tell_refusal(cli, ret);
+	reply_clear(ret);
+	return cli_call(cli, method, json_incref(params), ret);
 }
 
 int cli_call_optional(struct cli *cli, enum method method, json_t *params, const char *key)

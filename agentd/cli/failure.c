@@ -26,6 +26,12 @@ void failure_add(struct failure *f, enum reply_code code, const char *line)
 	buf_printf(&f->message, "%s%s", f->message.len ? "\n" : "", line);
 }
 
+void failure_note_result(struct failure *f, const FILE *out)
+{
+	if (f && f->out == out)
+		f->has_result = true;
+}
+
 void failure_print(const struct failure *f)
 {
 	json_auto_t *object = NULL;

@@ -21,6 +21,9 @@ enum reply_code failure_code_of_exit(int exit_code);
 /* Keeps one line. Does nothing if @f is NULL or @code is REPLY_OK. */
 void failure_add(struct failure *f, enum reply_code code, const char *line);
 
+/* A result was printed to @out. Does nothing if @f is NULL. */
+void failure_note_result(struct failure *f, const FILE *out);
+
 /* Prints {"error": {code, message}} on one line, unless there is a result or no error. Blocks. */
 void failure_print(const struct failure *f);
 

@@ -33,7 +33,7 @@ static void print_events_json(struct cli *cli, const json_t *events)
 	json_t *ev;
 	size_t i;
 
-	cli->failure->has_result = true; /* readers take each line for an event */
+	failure_note_result(cli->failure, cli->io->out); /* readers take each line for an event */
 	json_array_foreach(events, i, ev) {
 		json_dumpf(ev, cli->io->out, JSON_COMPACT | JSON_SORT_KEYS | JSON_ENSURE_ASCII);
 		fputc('\n', cli->io->out);
