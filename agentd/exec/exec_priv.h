@@ -101,6 +101,7 @@ struct exec {
 	VEC(uint64_t) keys;		/* of the lives that may write to shared disks */
 	uint64_t keys_revision;
 	struct env_timer *watch;
+	unsigned watch_yields;		/* times in a row that it was put off for a start */
 	struct map *watchings;		/* pool -> struct watching; NULL: before the first sync. Those of pools that are gone stay */
 	struct map *markings;		/* pool -> struct marking; those of pools that are gone stay */
 	VEC(struct growth *) growths;	/* under way */

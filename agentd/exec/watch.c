@@ -8,6 +8,8 @@
 #include <string.h>
 
 #define WATCH_US (30 * US_PER_S)
+#define YIELD_US (2 * US_PER_S)
+#define YIELDS_MAX 15
 
 /* What was told of a pool and is not over. */
 struct watching {
@@ -75,14 +77,28 @@ static struct watching *watching_of(struct exec *x, const char *pool)
 	return w;
 }
 
-/* One that hangs is not asked again. */
+static bool starts_a_guest(const struct exec *x)
+{
+	struct map_iter it = { 0 };
+	const struct job *j;
+
+	while ((j = map_next(x->jobs, &it)))
+		if (j->op.kind == OP_START && !j->done)
+			return true;
+	return false;
+}
+
+/* A start gets the CPU and LVM's lock first, for a bounded time. A pool that hangs is not asked again. */
 static void watch_all(void *ctx)
 {
 	struct exec *x = ctx;
 	struct map_iter it = { 0 };
 	const struct pool *p;
 
-	env_timer(&x->conf.env, &x->watch, WATCH_US, watch_all, x);
+	x->watch_yields = x->watch_yields < YIELDS_MAX && starts_a_guest(x) ? x->watch_yields + 1 : 0;
+	env_timer(&x->conf.env, &x->watch, x->watch_yields ? YIELD_US : WATCH_US, watch_all, x);
+	if (x->watch_yields)
+		return;
 	while ((p = map_next(x->conf.model->pools, &it))) {
 		struct watching *w = watching_of(x, p->name);
 

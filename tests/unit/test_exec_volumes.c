@@ -34,6 +34,7 @@ struct fix {
 	bool deaf;		     /* a copy does not end when it is told to */
 	bool hangs;		     /* the next call has no answer until it is given up */
 	struct call *hanging;
+	unsigned watches;
 };
 
 /* One that the storage is at. */
@@ -65,6 +66,13 @@ static void fake_close(void *ctx)
 static int fake_space(void *ctx, storage_space_fn *done, void *arg, struct err *ret_err)
 {
 	(void)ctx, (void)done, (void)arg;
+	return err_set(ret_err, -EIO, "nobody knows");
+}
+
+static int fake_watch(void *ctx, storage_watch_fn *done, void *arg, struct err *ret_err)
+{
+	(void)done, (void)arg;
+	((struct fix *)ctx)->watches++;
 	return err_set(ret_err, -EIO, "nobody knows");
 }
 
@@ -312,7 +320,7 @@ static int begin(void **state, const char *of_g1, const char *of_g2)
 	add_guest(f, "g2", of_g2);
 	f->venv = venv_new(1);
 	f->backend = (struct storage_backend){ .name = "fake", .shared = f, .open = fake_open, .close = fake_close, .space = fake_space,
-					       .map = fake_map, .unmap = fake_unmap, .work = fake_work, .cancel = fake_cancel };
+					       .map = fake_map, .unmap = fake_unmap, .work = fake_work, .cancel = fake_cancel, .watch = fake_watch };
 	f->backends[0] = &f->backend;
 	conf.env = venv_env(f->venv);
 	conf.model = f->a->m;
@@ -511,6 +519,24 @@ static void test_shared_just_given_back(void **state)
 	assert_string_equal(buf_cstr(&f->story), "unmap both\ng2 has ended\nmap both\ncreate g1, its disk is shared\nunmap both\ng1 failed: no memory\n");
 }
 
+/* The check of pools waits for a start, but not for one that hangs. */
+static void test_watch_yields(void **state)
+{
+	struct fix *f = *state;
+
+	start_again(f);
+	f->hangs = true;
+	exec_domain_event(f->x, &f->domains[1], DOMAIN_EV_GONE, "killed");
+	exec_sync(f->x, 1);
+	pass(f, 55 * US_PER_S);
+	assert_int_equal(f->watches, 0);
+	pass(f, 10 * US_PER_S);
+	assert_int_equal(f->watches, 1);
+	end_call(f, 0, "");
+	pass(f, 30 * US_PER_S);
+	assert_int_equal(f->watches, 2);
+}
+
 /* Its first disk is being copied from here on. */
 static void keep_raw(struct fix *f)
 {
@@ -666,6 +692,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_shared, setup_shared, teardown),
 		cmocka_unit_test_setup_teardown(test_shared_with_one_that_starts, setup_shared, teardown),
 		cmocka_unit_test_setup_teardown(test_shared_just_given_back, setup_shared, teardown),
+		cmocka_unit_test_setup_teardown(test_watch_yields, setup_shared, teardown),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
