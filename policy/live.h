@@ -18,6 +18,7 @@ enum live_fault {
 	LIVE_FEATURE,
 	LIVE_XEN,
 	LIVE_PV,
+	LIVE_BORROWED,
 	LIVE_FAULT_MAX
 };
 
@@ -36,6 +37,9 @@ struct live_verdict {
 struct live_verdict live_check(const struct model *m, const struct guest *g, const struct node *to);
 /* For a fault: "no live migration from kvm to tcg". */
 struct line live_text(const struct live_verdict *v);
+
+/* Whether its node reports that @g still runs in the domain that xl made. */
+bool live_is_borrowed(const struct model *m, const struct guest *g);
 
 /* Adds to @ret those offers of the owner of @g that live_check needs for its saved memory. */
 void live_host(const struct model *m, const struct guest *g, offers *ret);

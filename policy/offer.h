@@ -10,6 +10,8 @@
 /* Before a name: a domain that another tool runs on the node, and one that a start may take over. */
 #define OFFER_STRAY     "stray:"
 #define OFFER_ADOPTABLE "adoptable:"
+/* Before "EPOCH:NAME": a guest that still runs in the domain that xl made. */
+#define OFFER_BORROWED  "borrowed:"
 
 /* Adds the first MODEL_OFFERS_MAX of the @words, which spaces keep apart, to the sorted list. */
 void offer_add(offers *list, const char *words);

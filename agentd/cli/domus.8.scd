@@ -25,6 +25,8 @@ with a *kernel* from the host, and *ledger export*.
 Text files must be UTF-8, with or without a byte order mark, and may have any line endings. UTF-16 is refused. Error messages point out a
 no-break space, long dash or curly quote that replaces the ASCII character.
 
+Ctrl-C ends the wait for a start, stop, reboot, migration or drain; the request still stands. Commands that copy volumes undo their work instead.
+
 The subcommand *ls* is an alias for *list*, and *rm* for *delete* or *remove*. *domus ls* lists the guests.
 For a mistyped subcommand, guest name or node name, *domus* suggests a similar one.
 

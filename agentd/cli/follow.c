@@ -5,6 +5,10 @@
 #include "base/mem.h"
 #include "text.h"
 
+#include <signal.h>
+#include <string.h>
+#include <unistd.h>
+
 #define ALONE_US    10000000 /* without the majority for so long: the wait ends */
 #define STALL_MS    1000     /* five ticks without an answer: the ring stands still */
 #define CATCH_UP_US 2000000  /* in which the leader acts on what has waited */
@@ -100,7 +104,7 @@ static int given_up(struct follow *f, const struct buf *text)
 		f->cli->noun, f->cli->verb->name, so_far(f, text), f->timeout_s);
 }
 
-int follow(struct follow *f, struct reply *ret)
+static int follow_to_end(struct follow *f, struct reply *ret)
 {
 	_cleanup_(buf_free) struct buf text = { 0 };
 	const struct buf nothing = { 0 };
@@ -127,4 +131,31 @@ int follow(struct follow *f, struct reply *ret)
 		return 0;
 	return cli_error(f->cli, f->failed_code, "%s %s: %s", f->cli->noun, f->cli->verb->name,
 			 buf_cstr(&text));
+}
+
+static char last_words[160]; /* of the signal handler */
+
+static void interrupted(int number)
+{
+	ssize_t written = write(STDERR_FILENO, last_words, strlen(last_words));
+
+	(void)written;
+	raise(number);
+}
+
+int follow(struct follow *f, struct reply *ret)
+{
+	const struct sigaction mine = { .sa_handler = interrupted, .sa_flags = (int)SA_RESETHAND };
+	struct sigaction before;
+	int r;
+
+	if (sigaction(SIGINT, NULL, &before) < 0 || before.sa_handler != SIG_DFL)
+		return follow_to_end(f, ret);
+	snprintf(last_words, sizeof(last_words),
+		 "\ndomus: stopped waiting; the request still stands%s%s\n",
+		 f->cancel ? "; to cancel it, run the command with " : "", f->cancel ?: "");
+	sigaction(SIGINT, &mine, NULL);
+	r = follow_to_end(f, ret);
+	sigaction(SIGINT, &before, NULL);
+	return r;
 }

@@ -23,6 +23,7 @@ struct follow {
 	enum verdict (*look)(struct follow *f, const struct reply *r, struct buf *text);
 	int failed_code;		/* exit code of FOLLOW_FAILED */
 	void *ctx;
+	const char *cancel;		/* the option that cancels it, for the message at Ctrl-C; may be NULL */
 
 	/* For `look`. */
 	uint64_t since;			/* ledger index of the order */
@@ -40,6 +41,8 @@ struct follow {
  * 10 s it ends with exit code 6. What an old answer says was done was done; what it says has
  * failed is not believed, since the others may be at it. Nor is it while a ring forms and for a moment after:
  * nothing can move then.
+ *
+ * If SIGINT would end the program, it first says that the request still stands.
  */
 int follow(struct follow *f, struct reply *ret);
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The methods about backups, and their alarms. */
 #include "api_priv.h"
+#include "xen_limits.h"
 
 #include "policy/backup.h"
 #include "policy/backup_job.h"
@@ -30,6 +31,8 @@ static void order_to_place(struct api *api, struct call *call, struct command *c
 
 	if (!g || (*given && !strchr(given, '/') && m->repositories.n &&
 		   !api_repository(api, call, given)))
+		return;
+	if (c->kind == CMD_BACKUP_CREATE && xen_refuses(m, g, XEN_JOB_BACKUP, call))
 		return;
 	STRCPY(c->text, r ? r->path : *given ? given : usual_path(m, g));
 	if (call->peer.role < ROLE_ROOT &&

@@ -2,6 +2,7 @@
  * Methods that define guests, and change their definitions. */
 #include "api_priv.h"
 #include "definitions.h"
+#include "xen_limits.h"
 
 #include "spec/spec_live.h"
 #include "spec/spec_place.h"
@@ -127,7 +128,8 @@ static bool draft_read(struct api *api, struct call *call, bool keeps_files, str
 
 static void answer(struct call *call, uint64_t index)
 {
-	const struct model *m = engine_model(((struct api *)call_ctx(call))->engine);
+	const struct engine *engine = ((struct api *)call_ctx(call))->engine;
+	const struct model *m = engine_model(engine);
 	const struct guest *g = model_guest(m, call->params.name);
 	struct jsonw *j = call_result(call);
 
@@ -138,6 +140,8 @@ static void answer(struct call *call, uint64_t index)
 	jsonw_kv_str(j, "name", call->params.name);
 	if (g)
 		definition_old_cpu_json(m, g, j);
+	if (g)
+		xen_warnings_json(engine, g, j);
 	jsonw_object_end(j);
 	call_answer(call);
 }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that order something of guests. */
 #include "api_priv.h"
+#include "xen_limits.h"
 
 #include "base/mem.h"
 #include "policy/apply.h"
@@ -108,9 +109,10 @@ void api_guest_reboot(void *ctx, struct call *call)
 void api_guest_reset(void *ctx, struct call *call)
 {
 	struct command c = api_command(ctx, call, CMD_GUEST_RESET);
+	const struct guest *g = api_guest(ctx, call);
 
 	c.ok = call->params.force;
-	if (api_guest(ctx, call))
+	if (g && !xen_refuses(engine_model(((struct api *)ctx)->engine), g, XEN_JOB_RESET, call))
 		api_order(ctx, call, &c);
 }
 

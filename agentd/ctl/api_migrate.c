@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * guest.migrate. Where a node is named and cannot take the guest, the refusal says what to do instead. */
 #include "api_priv.h"
+#include "xen_limits.h"
 
 #include "policy/storage_migration.h"
 #include "policy/live.h"
@@ -64,7 +65,8 @@ void api_guest_migrate(void *ctx, struct call *call)
 	struct ends e = { .m = engine_model(api->engine), .g = api_guest(api, call) };
 	struct err err;
 
-	if (!e.g || (call->params.node[0] && !(e.to = api_node(api, call))))
+	if (!e.g || (call->params.node[0] && !(e.to = api_node(api, call))) ||
+	    xen_refuses(e.m, e.g, XEN_JOB_MIGRATE, call))
 		return;
 	e.from = model_node(e.m, e.g->owner.node);
 	c.node = e.to ? e.to->id : 0;

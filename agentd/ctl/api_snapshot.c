@@ -2,6 +2,7 @@
  * The methods about snapshots, and what guests show of them. */
 #include "api_priv.h"
 #include "definitions.h"
+#include "xen_limits.h"
 
 #include "policy/snapshot.h"
 
@@ -38,6 +39,9 @@ static void order_snapshot(struct api *api, struct call *call, enum command_kind
 			  "either \"name\" (of a volume) or \"guest\" is expected");
 		return;
 	}
+	if (kind == CMD_SNAPSHOT_CREATE &&
+	    xen_refuses(m, g ?: model_volume_user(m, c.pool, c.name), XEN_JOB_SNAPSHOT, call))
+		return;
 	if (call->params.guest[0]) {
 		c.pool[0] = '\0';
 		STRCPY(c.name, call->params.guest);

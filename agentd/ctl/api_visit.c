@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that reach a guest's process and order nothing: keys, pictures, figures of use. */
 #include "api_priv.h"
+#include "xen_limits.h"
 
 #include <stdlib.h>
 
@@ -47,9 +48,10 @@ static void visited(void *ctx, const struct visit_result *result)
 static void begin(struct api *api, struct call *call, struct visit *visit)
 {
 	_cleanup_(mem_freep) struct visitor *v = mem_new(struct visitor);
+	const struct guest *g = api_guest(api, call);
 	struct err err;
 
-	if (!api_guest(api, call))
+	if (!g || xen_refuses(engine_model(api->engine), g, XEN_JOB_SCREEN, call))
 		return;
 	*v = (struct visitor){ api, call };
 	visit->done = visited;

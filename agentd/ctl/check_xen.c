@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What on a Xen host could run a guest a second time, or take its memory. */
 #include "check_priv.h"
+#include "xen_limits.h"
 
 #include "policy/offer.h"
 
@@ -11,14 +12,16 @@ static void check_own_starts(const struct check_facts *f, findings *ret)
 	static const struct advice advice = {
 		SEVERITY_ERROR,
 		"xendomains would start it at boot, also while it runs on another node",
-		"remove its file from /etc/xen/auto or /var/lib/xen/save"
+		"remove that file, on every host"
 	};
-	_cleanup_(mem_freep) char *names = mem_strdup(f->host.xen_starts);
+	struct map_iter it = { 0 };
+	char file[MODEL_PATH_MAX];
+	const struct guest *g;
 
-	for (char *rest = names, *name; (name = strsep(&rest, " "));)
-		if (model_guest(f->model, name))
-			finding_add(ret, &advice, "this node", "xendomains has a file for guest %s",
-				    name);
+	while ((g = map_next(f->model->guests, &it)))
+		if (xen_autostart_file(&f->host, g->name, file))
+			finding_add(ret, &advice, "this node", "%s would start guest %s", file,
+				    g->name);
 }
 
 static void check_strays(const struct model *m, const struct node *n, findings *ret)

@@ -42,11 +42,10 @@ void host_look_at_xen(struct host_facts *ret)
 	ret->xen_saves = saves();
 	glob("{/etc/xen/auto,/var/lib/xen/save}/*", GLOB_BRACE, NULL, &files);
 	for (size_t i = 0; i < files.gl_pathc; i++) {
-		const char *name = basename(files.gl_pathv[i]), *ending = strstr(name, ".cfg");
 		size_t len = strlen(ret->xen_starts);
 
-		snprintf(ret->xen_starts + len, sizeof(ret->xen_starts) - len, "%.*s ",
-			 (int)(ending ? (size_t)(ending - name) : strlen(name)), name);
+		snprintf(ret->xen_starts + len, sizeof(ret->xen_starts) - len, "%s\n",
+			 files.gl_pathv[i]);
 	}
 	globfree(&files);
 }

@@ -45,7 +45,7 @@ struct host_facts {
 	bool dom0, xen;			/* the host runs Xen; and the agent uses it. Then: */
 	bool dom0_fixed;		/* Xen was booted with dom0_mem */
 	bool xen_saves;			/* the service xendomains saves domains at shutdown */
-	char xen_starts[1024];		/* the names that it would start at boot, a space after each */
+	char xen_starts[8192];		/* the files that it would start at boot, a line for each */
 	unsigned lacks;			/* a bit for each enum program that is not installed */
 };
 

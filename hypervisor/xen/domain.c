@@ -187,6 +187,7 @@ static void take_state(struct domain *d, const struct xen_status *s)
 		d->info.total_ms = s->total_ms;
 		d->info.downtime_ms = s->downtime_ms;
 	}
+	d->borrowed = s->borrowed;
 	d->info.was_running = s->ran;
 	d->info.pid = (int)s->usage.pid;
 	STRCPY(d->sign, s->sign);

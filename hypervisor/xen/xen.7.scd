@@ -18,7 +18,7 @@ The agent chooses its driver when it starts. It stays with QEMU while guests of 
 . Give dom0 a fixed size: add *dom0_mem=2G,max:2G* to GRUB_CMDLINE_XEN_DEFAULT in _/etc/default/grub.d/xen.cfg_, and run *update-grub*. Domus never shrinks dom0.
 . Reboot into Xen, and run *domus setup*. Where corosync runs already, use *domus cluster init* and *cluster join*.
 
-Debian's service _xendomains_ saves all domains at shutdown and restores them at boot, so it could run a guest a second time. *setup* turns that off in _/etc/default/xendomains_. *domus check* reports it, and also a guest's file in _/etc/xen/auto_.
+Debian's service _xendomains_ saves all domains at shutdown and restores them at boot, so it could run a guest a second time. *setup* turns that off in _/etc/default/xendomains_. *domus check* reports it. *check* and *guest define* also name a guest's file in _/etc/xen/auto_ of the node on which they run.
 
 # GUESTS
 

@@ -6,6 +6,7 @@
 
 #include <grp.h>
 #include <stdio.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -162,6 +163,10 @@ static bool xen_offers(void *drv, struct buf *out)
 	const struct xen *x = drv;
 
 	buf_printf(out, "key:%s %s", x->key.shown, x->offers);
+	for (size_t i = 0; i < x->domains.n; i++)
+		if (x->domains.v[i]->borrowed)
+			buf_printf(out, " borrowed:%" PRIu64 ":%s ", x->domains.v[i]->info.epoch,
+				   x->domains.v[i]->info.name);
 	offers_bridges(out);
 	buf_str(out, x->strays ?: "");
 	return x->strays;

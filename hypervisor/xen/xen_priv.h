@@ -96,6 +96,7 @@ struct domain {
 	char sign[XEN_SIGN_MAX];
 	bool stale;     /* Xen may show something else than @sign says */
 	bool announced; /* the caller has this domain */
+	bool borrowed;  /* xl has made it */
 
 	enum step step;
 	struct waiter waiter;

@@ -188,6 +188,13 @@ static enum live_fault compare_xen(const struct ends *e, bool pv, struct live_ve
 	return v->needs ? LIVE_FEATURE : LIVE_OK;
 }
 
+bool live_is_borrowed(const struct model *m, const struct guest *g)
+{
+	const struct node *n = model_node(m, g->owner.node);
+
+	return n && offer_names(&n->offers, SAY(OFFER_BORROWED, NUM(g->owner.epoch), ":"), g->name);
+}
+
 static const char *hypervisor_of(const struct guest *g, const offers *host)
 {
 	return g->hypervisor[0] ? g->hypervisor : offer_value(host, "qemu:");
@@ -210,6 +217,8 @@ struct live_verdict live_check(const struct model *m, const struct guest *g, con
 	e.hypervisor = hypervisor_of(g, e.from);
 	if (offer_other_hypervisor(e.to, &g->wants))
 		return v; /* no start there either */
+	if (offer_has(&g->wants, "xen:hvm") && live_is_borrowed(m, g))
+		return (struct live_verdict){ .fault = LIVE_BORROWED, .needs = "", .has = "" };
 	v.fault = offer_has(&g->wants, OFFER_XEN)
 			  ? compare_xen(&e, offer_has(&g->wants, "xen:pv"), &v)
 			  : compare(&e, &v);
@@ -224,7 +233,8 @@ struct line live_text(const struct live_verdict *v)
 		[LIVE_HYPERVISOR] = { "from QEMU ", " to the older " },
 		[LIVE_FEATURE] = { "without ", "" },
 		[LIVE_XEN] = { "from Xen ", " to the older " },
-		[LIVE_PV] = { "of a PV guest (type=pvh can migrate)", "" },
+		[LIVE_PV] = { "of a PV guest (set type=pvh, and reboot it)", "" },
+		[LIVE_BORROWED] = { "of an adopted HVM guest (reboot it)", "" },
 	};
 
 	return line_join((const char *const[]){

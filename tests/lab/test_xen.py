@@ -116,10 +116,17 @@ def test_what_xen_lacks_is_refused_by_name(mixed):
     assert '"tpm" is not supported' in refusal(lambda: define(mixed, tpm=True, disks=[])).text
     mixed.ask("volume", "create", "thin", "1M", "--format", "qcow2")
     assert "default/thin is qcow2" in refusal(lambda: define(mixed, disks=[{"volume": "thin"}])).text
-    start(mixed, type="pv")
-    assert "PV guest" in refusal(lambda: mixed.ask("guest", "migrate", "web", "n2")).text
+    assert "cannot migrate live" in define(mixed, type="pv")["warnings"][0]
+    mixed.ask("guest", "start", "web", "--on", "n1")
+    before = mixed.guest("web")["reasons"]
+    for words, why in ((("guest", "migrate", "web", "n2"), "set type=pvh"), (("guest", "migrate", "web", "--force"), "PV guest"),
+                       (("snapshot", "create", "web", "s"), "stop it first"), (("guest", "send-key", "web", "ret"), "takes no keys"),
+                       (("guest", "disk", "add", "web", "1M", "--format", "qcow2"), "leave out --format")):
+        said = mixed.node("n1").exec("domus", *words, check=False)
+        assert said.returncode == 4 and why in said.stderr
+    assert mixed.guest("web")["reasons"] == before
+    mixed.ask("guest", "disk", "add", "web", "1M", "--sparse")
     assert "PV guest" in mixed.node("n3").exec("domus", "plan", "drain", "n1", check=False).stdout
-    assert "stop it first" in refusal(lambda: mixed.ask("snapshot", "create", "web", "s")).text
     assert domain(mixed, "n1")["runs"]
     mixed.ask("guest", "stop", "web")
     (mixed.lab.folder / "srv/backup").mkdir(exist_ok=True)
@@ -162,8 +169,8 @@ def by_xl(cluster, name, mib=32, adoptable=True):
     wait_for(lambda: f"stray:{name}" in cluster.ask("node", "show", "n1")["offers"], 30, "n1 reports the domain", 0.1)
 
 
-def adopt(cluster, name, *words):
-    return cluster.node("n1").exec("env", f"DOMUS_XEN={cluster.lab.program('domus-xen-fake')}", "domus", "guest", "adopt", name,
+def adopt(cluster, name, *words, on="n1"):
+    return cluster.node(on).exec("env", f"DOMUS_XEN={cluster.lab.program('domus-xen-fake')}", "domus", "guest", "adopt", name,
                                    *words, check=False)
 
 
@@ -192,9 +199,13 @@ def test_a_domain_of_xl_is_adopted_on_a_full_host(mixed):
     by_xl(mixed, "web", 4000)
     memory = domain(mixed, "n1")["memory"]
     assert json.loads(adopt(mixed, "web", "--dry-run").stdout)["type"] == "pvh" and not mixed.ask("guest", "list")
+    assert "domain web is on n1" in adopt(mixed, "web", on="n2").stderr
     said = adopt(mixed, "web")
     assert "web runs under Domus on n1" in said.stdout, said.stderr
     assert "already runs" in adopt(mixed, "web").stderr
+    wait_for(lambda: "borrowed:" in str(mixed.ask("node", "show", "n1")["offers"]), 30, "n1 reports whose domain it is", 0.1)
+    assert "cannot reset web" in refusal(lambda: mixed.ask("guest", "reset", "web")).text
+    assert "cannot back up web" in refusal(lambda: mixed.ask("backup", "create", "web", "--to", "/srv")).text
     assert domain(mixed, "n1")["memory"] == memory
     fake(mixed, "n1", "guest", "web", "reboot")
     wait_for(lambda: any((now := domain(mixed, node)).get("runs") and now["memory"] != memory for node in XEN), 60, "a reboot")

@@ -91,8 +91,10 @@ static json_t *list_directly(struct cli *cli, const char *guest, const char *pat
 	if (request_run(request, &result, ret_err) < 0 || !*cli_str(result, "missing") ||
 	    repository_of(view, path))
 		return result;
-	err_set(ret_err, -ENOENT, "this host cannot open %s/%s: %s", path, guest,
-		cli_str(result, "missing"));
+	err_set(ret_err, -ENOENT,
+		"this host cannot open %s/%s: %s; if the directory is not shared, use the node "
+		"that ran the guest at the time",
+		path, guest, cli_str(result, "missing"));
 	json_decref(result);
 	return NULL;
 }

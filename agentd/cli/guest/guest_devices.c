@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus guest disk, nic and media. */
 #include "change.h"
+#include "definition.h"
 #include "settings.h"
 #include "cli/text.h"
 
@@ -97,8 +98,11 @@ static int make_volume(struct change *c, const json_t *list, json_t *disk, uint6
 {
 	struct volume_name v;
 	json_t *params;
-	bool taken = true;
+	bool taken = true, xen = definition_is_xen(c->spec);
 
+	if (xen && strcmp(c->cli->options[OPT_FORMAT] ?: "raw", "raw") != 0)
+		return cli_error(c->cli, EXIT_REFUSED,
+				 "guest disk: a Xen guest needs raw disks; leave out --format");
 	STRCPY(v.pool, cli_str(disk, "pool"));
 	STRCPY(v.name, cli_str(disk, "volume"));
 	for (size_t n = json_array_size(list) - 1; !*cli_str(disk, "volume") && taken; n++) {
@@ -116,6 +120,8 @@ static int make_volume(struct change *c, const json_t *list, json_t *disk, uint6
 	json_object_set_new(params, "size", json_integer((json_int_t)bytes));
 	json_object_set_new(params, "sparse", json_boolean(cli_flag(c->cli, OPT_SPARSE)));
 	volume_add_format(c->cli, params);
+	if (xen)
+		json_object_set_new(params, "format", json_string("raw"));
 	return made_add(c->cli, &c->made, METHOD_VOLUME_CREATE, made_beside(params, c->spec));
 }
 

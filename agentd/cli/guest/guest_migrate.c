@@ -182,6 +182,7 @@ int guest_migrate(struct cli *cli)
 			    .wait_ms = cli->io->out_tty ? 200 : 1000,
 			    .look = look,
 			    .failed_code = 1,
+			    .cancel = "--cancel",
 			    .ctx = &trip };
 	json_t *params = json_pack("{s:s}", "name", cli->args[0]);
 	struct reply r = { 0 };

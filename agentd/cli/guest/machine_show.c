@@ -34,6 +34,8 @@ void machine_warn(struct cli *cli, const json_t *g)
 	const json_t *lack;
 	size_t i;
 
+	json_array_foreach(json_object_get(g, "warnings"), i, lack)
+		cli_error(cli, 0, "%s", json_string_value(lack) ?: "");
 	json_array_foreach(json_object_get(g, "lacking"), i, lack)
 		cli_error(cli, 0, "%s lacks %s, which %s asks for", cli_str(lack, "node"),
 			  cli_str(lack, "what"), cli_str(g, "name"));

@@ -26,6 +26,40 @@ static int refuse(struct cli *cli, const char *why)
 	return EXIT_REFUSED;
 }
 
+static bool offers_domain(const json_t *node, const char *prefix, const char *name)
+{
+	offers list = { 0 };
+	const json_t *word;
+	bool offered;
+	size_t i;
+
+	json_array_foreach(json_object_get(node, "offers"), i, word)
+		offer_add(&list, json_string_value(word) ?: "");
+	offered = offer_names(&list, prefix, name);
+	vec_free(&list);
+	return offered;
+}
+
+/* True: a node reports the domain, and that was told. */
+static bool tell_other_host(struct cli *cli)
+{
+	_cleanup_(reply_clear) struct reply nodes = { 0 };
+	const json_t *node;
+	size_t i;
+
+	cli_try(cli, METHOD_NODE_LIST, NULL, &nodes);
+	json_array_foreach(nodes.result, i, node) {
+		_cleanup_(reply_clear) struct reply r = { 0 };
+
+		cli_try(cli, METHOD_NODE_SHOW, json_pack("{s:s}", "node", cli_str(node, "name")),
+			&r);
+		if (offers_domain(r.result, OFFER_STRAY, cli->args[0]))
+			return cli_error(cli, 1, "guest adopt: domain %s is on %s; run this there",
+					 cli->args[0], cli_str(node, "name"));
+	}
+	return false;
+}
+
 static int describe(struct cli *cli, bool lends, struct buf *ret)
 {
 	char program[PATH_MAX];
@@ -35,6 +69,8 @@ static int describe(struct cli *cli, bool lends, struct buf *ret)
 
 	if (r == -ENOTSUP)
 		return refuse(cli, err.text);
+	if ((r == -ENOENT || r == -ESRCH) && tell_other_host(cli))
+		return reply_exit_code(REPLY_NOT_FOUND);
 	if (r == -ENOENT)
 		return cli_error(cli, EXIT_REFUSED,
 				 "guest adopt: this host lacks the package domus-xen; run this on "
@@ -111,17 +147,8 @@ static int define(struct bring *b, const struct buf *cfg)
 
 static enum verdict offered_look(struct follow *f, const struct reply *r, struct buf *text)
 {
-	offers list = { 0 };
-	const json_t *word;
-	bool offered;
-	size_t i;
-
-	json_array_foreach(json_object_get(r->result, "offers"), i, word)
-		offer_add(&list, json_string_value(word) ?: "");
-	offered = offer_names(&list, OFFER_ADOPTABLE, f->cli->args[0]);
-	vec_free(&list);
 	buf_printf(text, "%s has not reported the domain yet", f->name);
-	return offered ? FOLLOW_DONE : FOLLOW_ON;
+	return offers_domain(r->result, OFFER_ADOPTABLE, f->cli->args[0]) ? FOLLOW_DONE : FOLLOW_ON;
 }
 
 /* Once the ledger knows of the domain, no failure can start the guest on another node. */
