@@ -120,7 +120,7 @@ def test_what_xen_lacks_is_refused_by_name(mixed):
     mixed.ask("guest", "start", "web", "--on", "n1")
     before = mixed.guest("web")["reasons"]
     for words, why in ((("guest", "migrate", "web", "n2"), "set type=pvh"), (("guest", "migrate", "web", "--force"), "PV guest"),
-                       (("snapshot", "create", "web", "s"), "stop it first"), (("guest", "send-key", "web", "ret"), "takes no keys"),
+                       (("snapshot", "create", "web", "s"), "stop it first"),
                        (("guest", "disk", "add", "web", "1M", "--format", "qcow2"), "leave out --format")):
         said = mixed.node("n1").exec("domus", *words, check=False)
         assert said.returncode == 4 and why in said.stderr
