@@ -6,6 +6,7 @@
 
 #include "base/err.h"
 #include "policy/command.h"
+#include "policy/notice.h"
 
 /* Where and when in the ledger. */
 struct apply_at {
@@ -72,6 +73,6 @@ void model_voters(struct model *m, const struct apply_at *at, const struct apply
 void model_imported(struct model *m);
 
 /* What a guest hears when its node is lost: what it waits for, and what a person can do. */
-struct line apply_lost_text(const struct model *m, const struct node *n);
+struct notice apply_lost_cause(const struct model *m, const struct node *n);
 
 #endif

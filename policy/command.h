@@ -39,8 +39,8 @@ struct command_read {
 
 /*
  * One command. Only the fields that its kind names are set, the rest is zero; the codec
- * (agentd/engine/command.h) carries just those. @reason is what `why` and `events` will say; of
- * people's orders it is who gave them and where, and what was wanted is put in front of it.
+ * (agentd/engine/command.h) carries just those. Of policy's and executors' commands, @reason is the
+ * notice that `why` and `events` will show (notice_store). Of people's it says who gave them and where.
  */
 struct command {
 	enum command_kind kind;
@@ -72,6 +72,7 @@ struct command {
 	char detail[128];
 	char text[MODEL_PATH_MAX];
 	char reason[MODEL_TEXT_MAX];
+	struct actor actor;		/* of any kind: who its events name; since level 9 */
 	struct guest *guest;		/* owned */
 	conf_params params;
 	uint32_t retries, delay_s, patience_s;	/* CMD_FENCE_TUNE; since level 7 */
@@ -103,6 +104,9 @@ struct command {
  * could not apply it. 0: always.
  */
 uint32_t command_level(const struct command *c);
+
+/* Names who requests @c, and on which node, in the form that the ledger's level takes. @user NULL: Pacemaker. */
+void command_sign(struct command *c, uint32_t level, const char *user, uint32_t node, const char *node_name);
 
 /* Whether commands of this kind have that field. */
 bool command_names(enum command_kind kind, const char *field);

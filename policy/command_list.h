@@ -5,7 +5,7 @@
  *
  * CMD_KIND is applied by apply_HANDLER (policy/apply). `level` is the ledger level before which it may
  * not be proposed, 0: none. `fields` are the members of struct command that it uses beside reason,
- * as_of, reads and keys; all others stay zero.
+ * actor, as_of, reads and keys; all others stay zero.
  *
  * A row's place is the command's number in every ledger: a new row goes to the end, and none is ever
  * taken away. This file is included with COMMAND defined by whoever needs a part of the rows. */
@@ -85,7 +85,7 @@ COMMAND(MOVE_HAND_OVER, move_hand_over, "move-hand-over", 0, "name")
 COMMAND(CHECKPOINT, checkpoint, "checkpoint", 4, "")
 /* the leader; all voters speak version `level`, so from here on the log and the state may hold what came with it */
 COMMAND(LEVEL, level, "level", 0, "level")
-/* people; name: the cluster or a node; text: what was done. An event, nothing else */
+/* people; name: the cluster or a node; text: a notice (notice_store). An event, nothing else */
 COMMAND(NOTE, note, "note", 4, "name text")
 /* people; the node is here, and is to be a voter no more */
 COMMAND(NODE_LEAVE, node_leave, "node-leave", 4, "node force")

@@ -39,6 +39,7 @@ struct foretold_step {
 	uint32_t from, to;		/* nodes; 0: none */
 	bool anyway;			/* also without what is assumed */
 	char why[MODEL_TEXT_MAX];
+	char cause[MODEL_TEXT_MAX];	/* @why without @from and @to */
 };
 
 /* A guest to which something happens that would not happen anyway, or that the orders are about. */

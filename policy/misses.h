@@ -4,13 +4,13 @@
 #ifndef DOMUS_POLICY_MISSES_H
 #define DOMUS_POLICY_MISSES_H
 
-#include "policy/model.h"
+#include "policy/notice.h"
 
 /* Ledger time up to which that node is tried last; 0: it is like any other. */
 int64_t miss_until(const struct guest *g, uint32_t node);
 
-/* "to n3 failed: ...", from the guest's newest reason that tells of a failed migration; or NULL. */
-const char *miss_last_words(const struct guest *g);
+/* What its reasons tell of the last migration that failed; NO_NOTICE if they tell of none. */
+struct notice miss_last_failure(const struct guest *g);
 
 /* One more failure, at the model's time. Not before level 5: the others would not know of it. */
 void miss_add(const struct model *m, struct guest *g, uint32_t node);

@@ -12,6 +12,7 @@
 #include "policy/fact.h"
 #include "policy/model/model_alert.h"
 #include "policy/model/model_backup.h"
+#include "policy/model/model_event.h"
 #include "policy/model/model_fence.h"
 #include "policy/model/model_guard.h"
 #include "policy/model/model_template.h"
@@ -98,7 +99,7 @@ struct move {
 	uint32_t downtime_ms, total_ms;	/* as the hypervisor reported */
 	int64_t began_us, deadline_us;	/* ledger time */
 	bool drain;			/* because its node is being drained */
-	char failed[MODEL_TEXT_MAX];	/* while CANCELLING: what failed, and why; while SENDING: the target's objection */
+	char failed[MODEL_TEXT_MAX];	/* of notice_store. While CANCELLING: what failed, and why; while SENDING: the target's objection */
 };
 
 /* How the migration runs that is wanted or under way; zero otherwise. Since level 6. */
@@ -122,7 +123,7 @@ struct last_move {
 struct reason {
 	uint64_t index;
 	int64_t time_us;
-	char text[MODEL_TEXT_MAX];
+	struct event_body body;
 };
 
 struct guest_volume {
@@ -559,7 +560,7 @@ struct event {
 	uint64_t index;
 	int64_t time_us;
 	char subject[MODEL_NAME_MAX];	/* the guest, node or volume */
-	char text[MODEL_TEXT_MAX];
+	struct event_body body;
 };
 
 /* An agent that the last OPEN listed. */
@@ -652,6 +653,7 @@ struct model {
 		size_t skipped;
 	} events;
 	uint64_t next_event;
+	struct actor actor;		/* of the command that is being applied, else zero; so it has no row */
 };
 
 struct model *model_new(void);

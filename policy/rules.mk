@@ -58,3 +58,4 @@ test_live.may := arena
 policy.units += backup_job downtime
 test_backup_job.may := arena
 test_downtime.may := arena
+policy.units += notice

@@ -18,8 +18,13 @@ struct line line_join(const char *const *parts); /* up to NULL */
 struct number number_text(uint64_t v);
 
 /* Both live until the end of the full expression that they stand in. */
-#define SAY(...) (line_join((const char *const[]){ __VA_ARGS__, NULL }).text)
-#define NUM(v)   (number_text((uint64_t)(v)).text)
+#define SAY(...)  (line_join((const char *const[]){ __VA_ARGS__, NULL }).text)
+#define NUM(v)    (number_text((uint64_t)(v)).text)
+/* As SAY, but a value that can be kept and returned. */
+#define LINE(...) line_join((const char *const[]){ __VA_ARGS__, NULL })
+
+/* Where @text, of @len bytes, may be cut at or before @limit: not inside a UTF-8 character. */
+size_t line_cut_at(const char *text, size_t len, size_t limit);
 
 /* Collects names for a line: "a, b, c, d and 3 more". Zero-initialised is empty. */
 struct name_list {

@@ -136,7 +136,8 @@ struct command api_command(struct api *api, const struct call *call, enum comman
 	STRCPY(c.name, call->params.name);
 	c.as_of = call->params.as_of;
 	STRCPY(c.resource, call->params.resource);
-	snprintf(c.reason, sizeof(c.reason), "ordered by %s on %s", c.resource[0] ? "Pacemaker" : call->peer.user, s.node_name);
+	command_sign(&c, engine_model(api->engine)->level, c.resource[0] ? NULL : call->peer.user,
+		     s.node, s.node_name);
 	return c;
 }
 

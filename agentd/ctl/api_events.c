@@ -25,8 +25,9 @@ static void count_json(const struct event *ev, struct jsonw *j)
 static bool is_counted_later(const struct model *m, const struct guest *g, const struct reason *r)
 {
 	for (const struct reason *later = r + 1; later < g->reasons.v + g->reasons.n; later++) {
-		const struct event *ev =
-			strcmp(later->text, r->text) ? NULL : events_of_reason(m, g, later);
+		const struct event *ev = event_body_equal(&later->body, &r->body)
+						 ? events_of_reason(m, g, later)
+						 : NULL;
 
 		if (ev && ev->repeats && ev->first_us <= r->time_us)
 			return true;
@@ -50,21 +51,21 @@ void api_reasons_json(struct jsonw *j, const struct model *m, const struct guest
 		jsonw_kv_u64(j, "index", r->index);
 		if (ev)
 			jsonw_kv_u64(j, "seq", ev->seq);
-		jsonw_kv_str(j, "text", r->text);
+		event_body_json(j, m, &r->body);
 		jsonw_kv_i64(j, "time_us", r->time_us);
 		jsonw_object_end(j);
 	}
 	jsonw_array_end(j);
 }
 
-static void event_json(const struct event *ev, struct jsonw *j)
+static void event_json(const struct model *m, const struct event *ev, struct jsonw *j)
 {
 	jsonw_object(j);
 	count_json(ev, j);
 	jsonw_kv_u64(j, "index", ev->index);
 	jsonw_kv_u64(j, "seq", ev->seq);
 	jsonw_kv_str(j, "subject", ev->subject);
-	jsonw_kv_str(j, "text", ev->text);
+	event_body_json(j, m, &ev->body);
 	jsonw_kv_i64(j, "time_us", ev->time_us);
 	jsonw_object_end(j);
 }
@@ -86,7 +87,7 @@ static void events_json(const struct model *m, uint64_t after, size_t max, struc
 	jsonw_key(j, "events");
 	jsonw_array(j);
 	for (; i < n; i++)
-		event_json(&m->events.v[i], j);
+		event_json(m, &m->events.v[i], j);
 	jsonw_array_end(j);
 	jsonw_kv_u64(j, "last", last);
 	jsonw_object_end(j);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that show guests. */
 #include "api_priv.h"
+#include "policy/events.h"
 #include "policy/guard.h"
 #include "definitions.h"
 #include "policy/planner.h"
@@ -79,10 +80,12 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 	const struct model *m = engine_model(api->engine);
 	const struct reason *last = g->reasons.n ? &g->reasons.v[g->reasons.n - 1] : NULL;
 	const char *state = api_guest_state(api, g);
-	static const struct reason frozen = { .text = "its node has no majority; it may run elsewhere by now" };
+	struct reason frozen = { 0 };
 
-	if (!strcmp(state, "frozen"))
+	if (!strcmp(state, "frozen")) {
+		STRCPY(frozen.body.notice, notice_store(NOTICE_LEVEL, NOTICE(GUEST_FROZEN)).text);
 		last = &frozen;
+	}
 	api_backups_json(j, g);
 	api_memory_json(j, g);
 	jsonw_kv_str(j, "desired", desired_text(g->desired));
@@ -99,7 +102,8 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_kv_str(j, "name", g->name);
 	api_node_json(j, "node", m, g->owner.node);
 	api_ready_json(j, g);
-	jsonw_kv_str(j, "reason", last ? last->text : "");
+	jsonw_kv_str(j, "reason", last ? event_brief(m, &last->body).text : "");
+	jsonw_kv_str(j, "reason_kind", last ? event_kind_text(event_kind_of(&last->body)) : NULL);
 	if (g->recovery)
 		jsonw_kv_str(j, "recovery", recovery_state_text(g->recovery));
 	jsonw_kv_str(j, "resource", g->resource.name[0] ? g->resource.name : NULL);

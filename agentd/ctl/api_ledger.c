@@ -3,6 +3,7 @@
 #include "api_priv.h"
 
 #include "base/mem.h"
+#include "policy/notice.h"
 
 #include <errno.h>
 #include <jansson.h>
@@ -145,7 +146,6 @@ void api_ledger_export(void *ctx, struct call *call)
 {
 	struct api *api = ctx;
 	struct err err = { 0 };
-	char text[96];
 
 	if (!claim(&api->out, call))
 		return;
@@ -155,9 +155,8 @@ void api_ledger_export(void *ctx, struct call *call)
 		call_fail(call, REPLY_REFUSED, "%s", err.text);
 		return;
 	}
-	snprintf(text, sizeof(text), "its state was exported as of index %llu",
-		 (unsigned long long)api->out.export.index);
-	engine_note(api->engine, text, call->peer.user);
+	engine_note(api->engine, NOTICE(CLUSTER_EXPORTED, NUM(api->out.export.index)),
+		    call->peer.user);
 	export_json(api, &api->out.export, call_result(call));
 	call_answer(call);
 }

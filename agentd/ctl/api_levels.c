@@ -3,6 +3,7 @@
 #include "api_priv.h"
 #include "check_priv.h"
 
+#include "policy/notice.h"
 #include "policy/records.h"
 #include "policy/text.h"
 
@@ -93,6 +94,13 @@ void api_fence_show(void *ctx, struct call *call)
 	call_answer(call);
 }
 
+static void fencing_json(struct fencing f, struct jsonw *j)
+{
+	STRCPY(f.text, SAY(notice_sentence(notice_load(f.text)).text));
+	STRCPY(f.why, SAY(notice_sentence(notice_load(f.why)).text));
+	record_json(&fencing_record, &f, j);
+}
+
 void api_fence_history(void *ctx, struct call *call)
 {
 	const struct model *m = engine_model(((struct api *)ctx)->engine);
@@ -105,7 +113,7 @@ void api_fence_history(void *ctx, struct call *call)
 	jsonw_array(j);
 	vec_each(f, &m->fencings)
 		if (!call->params.node[0] || !strcmp(f->node, call->params.node))
-			record_json(&fencing_record, f, j);
+			fencing_json(*f, j);
 	jsonw_array_end(j);
 	call_answer(call);
 }

@@ -3,6 +3,7 @@
 #include "api_priv.h"
 
 #include "base/hosts.h"
+#include "policy/events.h"
 
 static void order_here(struct api *api, struct call *call, enum command_kind kind)
 {
@@ -111,7 +112,9 @@ void api_resource_show(void *ctx, struct call *call)
 	jsonw_kv_str(j, "name", g->name);
 	jsonw_kv_str(j, "place", place_of(m, g, api_own_node(api)));
 	api_ready_json(j, g);
-	jsonw_kv_str(j, "reason", g->reasons.n ? g->reasons.v[g->reasons.n - 1].text : "");
+	jsonw_kv_str(j, "reason",
+		     g->reasons.n ? event_sentence(m, &g->reasons.v[g->reasons.n - 1].body).text
+				  : "");
 	jsonw_kv_str(j, "resource", g->resource.name[0] ? g->resource.name : NULL);
 	jsonw_kv_str(j, "state", guest_state_text(state_of(g)));
 	jsonw_object_end(j);

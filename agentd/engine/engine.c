@@ -129,7 +129,8 @@ static void log_events(struct engine *e)
 	const struct model *m = state_model(e->state);
 
 	for (size_t i = events_after(m, e->logged_event); i < m->events.n; i++)
-		engine_log(e, 6, "%s: %s", m->events.v[i].subject, m->events.v[i].text);
+		engine_log(e, 6, "%s: %s", m->events.v[i].subject,
+			   event_sentence(m, &m->events.v[i].body).text);
 	e->logged_event = last_event(e);
 }
 

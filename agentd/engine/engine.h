@@ -187,8 +187,9 @@ struct engine_import {
  */
 int engine_import(struct engine *e, const void *data, size_t len, bool dry_run, const char *who, struct engine_import *ret, struct err *ret_err);
 
+struct notice;
 /* Proposes an event about the cluster, with a best effort: nothing when this node is not current. */
-void engine_note(struct engine *e, const char *text, const char *who);
+void engine_note(struct engine *e, struct notice what, const char *who);
 
 /* For those who judge them: what corosync is set to, and what the machine is like. */
 void engine_settings(const struct engine *e, struct corosync_settings *ret);

@@ -3,6 +3,7 @@
 #include "engine/engine_priv.h"
 
 #include "policy/guard.h"
+#include "policy/notice.h"
 #include "policy/timing.h"
 
 static struct guard_stamp stamp(const struct engine *e)
@@ -114,8 +115,9 @@ static void tell_thaw(struct engine *e)
 	struct err err;
 
 	STRCPY(c.name, model_node_name(state_model(e->state), e->node));
-	STRCPY(c.text, SAY("was frozen for about ", NUM(us / US_PER_S + 1),
-			   " s, since the majority did not answer"));
+	STRCPY(c.text, notice_store(state_model(e->state)->level,
+				    NOTICE(GUARD_THAWED, NUM(us / US_PER_S + 1)))
+			       .text);
 	engine_propose(e, &c, &err);
 	e->sync = true;
 }

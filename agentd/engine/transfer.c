@@ -3,6 +3,7 @@
 #include "engine/engine_priv.h"
 
 #include "policy/apply.h"
+#include "policy/notice.h"
 
 #include <openssl/evp.h>
 #include <stdio.h>
@@ -43,7 +44,7 @@ void engine_export_free(struct engine_export *x)
 	buf_free(&x->state);
 }
 
-void engine_note(struct engine *e, const char *text, const char *who)
+void engine_note(struct engine *e, struct notice what, const char *who)
 {
 	struct command c = { .kind = CMD_NOTE };
 	struct err err = { 0 };
@@ -51,10 +52,10 @@ void engine_note(struct engine *e, const char *text, const char *who)
 	if (!e->ledger || !state_model(e->state)->cluster[0])
 		return;
 	STRCPY(c.name, state_model(e->state)->cluster);
-	STRCPY(c.text, text);
-	snprintf(c.reason, sizeof(c.reason), "ordered by %s on %s", who, e->node_name);
+	STRCPY(c.text, notice_store(state_model(e->state)->level, what).text);
+	command_sign(&c, state_model(e->state)->level, who, e->node, e->node_name);
 	if (!engine_propose(e, &c, &err).node)
-		engine_log(e, 4, "%s: no event of it: %s", text, err.text);
+		engine_log(e, 4, "%s: no event of it: %s", notice_sentence(what).text, err.text);
 }
 
 /* What another machine's node was is none of this one's: the proof of its end would be a lie. */
@@ -106,7 +107,6 @@ int engine_import(struct engine *e, const void *data, size_t len, bool dry_run, 
 {
 	_cleanup_(buf_free) struct buf state = { 0 };
 	struct state *s;
-	char text[160];
 	int rc;
 
 	if (e->unfit.code || !e->ledger)
@@ -121,8 +121,6 @@ int engine_import(struct engine *e, const void *data, size_t len, bool dry_run, 
 	state_free(s);
 	if (rc < 0 || dry_run || (rc = birth(e, ret, state.data, state.len, ret_err)) < 0)
 		return rc;
-	snprintf(text, sizeof(text), "was born anew from an export of index %llu, term %llu", (unsigned long long)ret->index,
-		 (unsigned long long)ret->term);
-	engine_note(e, text, who);
+	engine_note(e, NOTICE(CLUSTER_IMPORTED, NUM(ret->index), NUM(ret->term)), who);
 	return 0;
 }

@@ -207,6 +207,15 @@ void job_called(void *job, const struct err *err)
 	job_step(j);
 }
 
+void exec_note(const struct exec *x, const char *subject, struct notice what)
+{
+	struct command c = { .kind = CMD_NOTE };
+
+	STRCPY(c.name, subject);
+	STRCPY(c.text, notice_store(x->conf.model->level, what).text);
+	x->conf.events->report(x->conf.ctx, &c);
+}
+
 void job_report(struct job *j, const char *detail)
 {
 	struct command c = { .kind = CMD_REPORT_DONE, .operation = j->op.id, .ok = !j->failure[0], .stop_now = j->killed };

@@ -7,6 +7,7 @@
 #include "base/vec.h"
 #include "exec/exec.h"
 #include "policy/lookup.h"
+#include "policy/notice.h"
 
 typedef VEC(struct ticket) tickets;
 
@@ -148,6 +149,8 @@ struct exec {
 };
 
 void exec_log(const struct exec *x, int priority, const char *fmt, ...) __attribute__((format(printf, 3, 4)));
+/* Reports an event that changes nothing. */
+void exec_note(const struct exec *x, const char *subject, struct notice what);
 bool exec_may_run(const struct exec *x);
 bool exec_is_me(const struct exec *x, const struct owner *o);
 

@@ -52,26 +52,14 @@ static void complain(struct marking *m, const struct pool *p, const struct stora
 {
 	const struct exec *x = m->x;
 	const char *node = model_node_name(x->conf.model, x->node);
-	struct command c = { .kind = CMD_NOTE };
-	_cleanup_(buf_free) struct buf text = { 0 };
 
 	/* A new cluster refuses this report until it has its first level. */
 	if (!strcmp(m->told, found->identity) || x->conf.model->level < 4)
 		return;
 	STRCPY(m->told, found->identity);
-	STRCPY(c.name, p->name);
-	if (found->where[0])
-		buf_printf(
-			&text,
-			"on %s: its directory is also that of another pool, or of another cluster. "
-			"If it is not, remove this file: %s",
-			node, found->where);
-	else
-		buf_printf(&text,
-			   "on %s: %s is another volume group than the one that it was made of",
-			   node, p->path);
-	STRCPY(c.text, buf_cstr(&text));
-	x->conf.events->report(x->conf.ctx, &c);
+	exec_note(x, p->name,
+		  found->where[0] ? NOTICE(POOL_FOREIGN_DIRECTORY, node, found->where)
+				  : NOTICE(POOL_FOREIGN_VOLUME_GROUP, node, p->path));
 }
 
 /* A server may get more disks; another volume group of the same name is another one. */
@@ -126,23 +114,9 @@ static void take_site(struct marking *m, const struct pool *p, const struct stor
 	tell_site(m, p);
 }
 
-static void say_bare(const struct exec *x, const struct pool *p, struct err *ret)
+static struct notice bare(const struct exec *x, const struct pool *p)
 {
-	err_set(ret, -ENODEV,
-		"%s on %s is empty and may be a bare mount point; mount the share, or run "
-		"`domus pool accept %s` there",
-		p->path, model_node_name(x->conf.model, x->node), p->name);
-}
-
-static void note_bare(const struct exec *x, const struct pool *p)
-{
-	struct command c = { .kind = CMD_NOTE };
-	struct err why;
-
-	say_bare(x, p, &why);
-	STRCPY(c.name, p->name);
-	STRCPY(c.text, why.text);
-	x->conf.events->report(x->conf.ctx, &c);
+	return NOTICE(POOL_UNMOUNTED, model_node_name(x->conf.model, x->node), p->path, p->name);
 }
 
 static void marked(void *ctx, const struct err *err, const struct storage_mark *marks, size_t n)
@@ -154,7 +128,7 @@ static void marked(void *ctx, const struct err *err, const struct storage_mark *
 	m->answered = true;
 	m->instead[0] = '\0';
 	if (p && err->code == -ENOMEDIUM && !m->bare)
-		note_bare(m->x, p);
+		exec_note(m->x, p->name, bare(m->x, p));
 	if (!err->code || err->code == -ENOMEDIUM)
 		m->bare = err->code != 0;
 	if (p && (err->code == -ENODEV || err->code == -ENOMEDIUM || (n && marks[0].site)))
@@ -242,7 +216,7 @@ bool marks_forbid(const struct exec *x, const char *pool, struct err *ret_err)
 	const struct pool *p = model_pool(x->conf.model, pool);
 
 	if (m && m->bare && p && m->tried == p->revision) {
-		say_bare(x, p, ret_err);
+		err_set(ret_err, -ENODEV, "%s", notice_sentence(bare(x, p)).text);
 		return true;
 	}
 	if (!m || !m->told[0])

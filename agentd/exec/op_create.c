@@ -111,7 +111,10 @@ static void tell_locked(struct job *j, const char *why)
 		return;
 	j->locked = now;
 	STRCPY(c.name, j->op.guest);
-	STRCPY(c.reason, SAY("waits on ", model_node_name(x->conf.model, x->node), ": ", why));
+	STRCPY(c.reason, notice_store(x->conf.model->level,
+				      NOTICE(GUEST_WAITING_FOR_LOCK,
+					     model_node_name(x->conf.model, x->node), why))
+				 .text);
 	x->conf.events->report(x->conf.ctx, &c);
 }
 

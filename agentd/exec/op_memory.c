@@ -32,8 +32,10 @@ static void tell(struct job *j, struct command c)
 static void still_loads(void *job)
 {
 	struct job *j = job;
+	struct command c = { .kind = CMD_GUEST_WAITS };
 
-	tell(j, (struct command){ .kind = CMD_GUEST_WAITS, .reason = "loads its saved memory" });
+	STRCPY(c.reason, notice_store(j->x->conf.model->level, NOTICE(MEMORY_LOADING)).text);
+	tell(j, c);
 	env_timer(&j->x->conf.env, &j->timer, TELL_US, still_loads, j);
 }
 

@@ -30,11 +30,10 @@ static void watching_free(void *p)
 static void tell(const struct watching *w, const char *text, bool over)
 {
 	const struct exec *x = w->x;
-	struct command c = { .kind = CMD_NOTE };
 
-	STRCPY(c.name, w->pool);
-	snprintf(c.text, sizeof(c.text), "on %s: %s%s", model_node_name(x->conf.model, x->node), over ? "no longer: " : "", text);
-	x->conf.events->report(x->conf.ctx, &c);
+	exec_note(x, w->pool,
+		  NOTICE_OF(over ? EVENT_POOL_PROBLEM_SOLVED : EVENT_POOL_PROBLEM,
+			    model_node_name(x->conf.model, x->node), text));
 }
 
 static bool has(const struct storage_finding *list, size_t n, const char *text)

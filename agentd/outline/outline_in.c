@@ -421,7 +421,7 @@ static bool needs_node(enum guest_state s)
 /* The guest is what it would be in that cluster, with the reason that tells what it waits for. */
 static void seat(struct reading *r, struct guest *g, const struct node *n, int64_t since_us)
 {
-	struct reason lost = { .time_us = n->since_us };
+	struct reason lost = { .time_us = n->since_us, .body.state = "lost" };
 
 	if (n->state == NODE_FENCED) {
 		g->state = GUEST_RECOVERING;
@@ -435,7 +435,10 @@ static void seat(struct reading *r, struct guest *g, const struct node *n, int64
 		return;
 	g->before_loss = g->state;
 	g->state = GUEST_LOST;
-	STRCPY(lost.text, SAY("lost: ", apply_lost_text(r->m, n).text));
+	STRCPY(lost.body.notice,
+	       notice_store(r->m->level,
+			    notice_because(NOTICE(GUEST_LOST), apply_lost_cause(r->m, n)))
+		       .text);
 	vec_push(&g->reasons, lost);
 }
 

@@ -67,7 +67,9 @@ int model_apply(struct model *m, const struct apply_at *at, const struct command
 		return err_set(ret_err, -EINVAL, "this was planned for another cluster, or for the future");
 	if (c->as_of && changed_since(m, c->as_of))
 		return err_set(ret_err, -EBUSY, "a guest or a node has changed since this was planned: plan again");
+	m->actor = c->actor;
 	rc = handlers[c->kind](m, c, ret_err);
+	m->actor = (struct actor){ 0 };
 	if (rc == 0)
 		request_key_keep(m, c);
 	node_forget_leavers(m);
@@ -92,9 +94,7 @@ static void proven_by_device(struct model *m, struct node *n, const char *by)
 {
 	if (node_online(n) || id_is_none(&n->incarnation))
 		return;
-	fence_life_over(m, n, PROOF_FENCED, by,
-			SAY("proven off by its fence device, status checked, before ", by,
-			    " went on without its vote"));
+	fence_life_over(m, n, PROOF_FENCED, by, NOTICE(FENCE_SUCCEEDED_FOR_QUORUM, by));
 }
 
 /* For good: what only those who were off held may be lost, whenever that is found out. */
@@ -106,9 +106,7 @@ static void seen_by_person(struct model *m, struct node *n, const char *by)
 	STRCPY(m->forced.off, SAY(m->forced.off, m->forced.off[0] ? " " : "", n->name));
 	if (node_online(n) || id_is_none(&n->incarnation))
 		return;
-	fence_life_over(m, n, PROOF_CONFIRMED, by,
-			SAY("proven off: a person said so on ", by,
-			    ", and had the ledger opened without it (ledger force)"));
+	fence_life_over(m, n, PROOF_CONFIRMED, by, NOTICE(FENCE_CONFIRMED_FOR_QUORUM, by));
 }
 
 static void take_proofs(struct model *m, const struct apply_open *open)
@@ -177,8 +175,7 @@ static void voter_joins(struct model *m, const struct apply_voter *voter)
 	n->going = GOING_NOT;
 	n->successor[0] = '\0';
 	n->arbiter = voter->arbiter;
-	node_note(m, n, n->arbiter ? "is an arbiter of this cluster: it votes, and owns nothing"
-				   : "is a node of this cluster");
+	node_note(m, n, n->arbiter ? NOTICE(NODE_JOINED_AS_ARBITER) : NOTICE(NODE_JOINED));
 	node_follow(m, n);
 }
 
@@ -197,7 +194,7 @@ void model_voters(struct model *m, const struct apply_at *at, const struct apply
 			continue;
 		n->leaving = true;
 		if (!n->going)
-			node_note(m, n, "is no voter any more: it takes nothing new");
+			node_note(m, n, NOTICE(NODE_VOTE_REMOVED));
 	}
 	node_forget_leavers(m);
 }

@@ -8,21 +8,27 @@
 #include "policy/update.h"
 
 static struct alert alert_of(const struct model *m, enum alert_kind kind, const char *subject,
-			     const char *text)
+			     struct notice what)
 {
 	struct alert a = { .kind = kind, .time_us = m->time_us, .index = m->index };
 
 	STRCPY(a.subject, subject);
-	STRCPY(a.text, SAY(text));
+	STRCPY(a.text, notice_store(m->level, what).text);
 	return a;
 }
 
-void alert_raise(struct model *m, enum alert_kind kind, const char *subject, const char *text)
+void alert_raise_notice(struct model *m, enum alert_kind kind, const char *subject,
+			struct notice what)
 {
 	struct recipient *r;
 
 	vec_each(r, &m->recipients)
-		mailbox_put(&r->box, alert_of(m, kind, subject, text));
+		mailbox_put(&r->box, alert_of(m, kind, subject, what));
+}
+
+void alert_raise(struct model *m, enum alert_kind kind, const char *subject, const char *text)
+{
+	alert_raise_notice(m, kind, subject, NOTICE(TEXT, text));
 }
 
 /* A planned end is no loss, as long as it keeps to its plan. */
@@ -51,10 +57,11 @@ static void raise_lost(struct model *m, const struct node *n)
 	struct line guests = downtime_node_lost(m, n);
 
 	if (guests.text[0])
-		alert_raise(m, ALERT_NODE_LOST, n->name,
-			    SAY("it had ", guests.text, "; ", apply_lost_text(m, n).text));
+		alert_raise_notice(m, ALERT_NODE_LOST, n->name,
+				   notice_because(NOTICE(CAUSE_HAD_GUESTS, guests.text),
+						  apply_lost_cause(m, n)));
 	else if (node_matters(m, n))
-		alert_raise(m, ALERT_NODE_LOST, n->name, apply_lost_text(m, n).text);
+		alert_raise_notice(m, ALERT_NODE_LOST, n->name, apply_lost_cause(m, n));
 	else
 		alert_raise(m, ALERT_NODE_LOST, n->name,
 			    SAY(n->name, " is ", node_state_text(n->state), ", and had no guests"));
@@ -127,7 +134,7 @@ int apply_alert_set(struct model *m, const struct command *c, struct err *ret_er
 	r->box.failures = 0;
 	r->failed[0] = '\0';
 	event_add(m, m->cluster,
-		  apply_wanted(c, SAY("its alerts go to ", r->name, " by ", r->program)).text);
+		  apply_wanted(m, c, NOTICE(ALERT_RECIPIENT_SET, r->name, r->program)));
 	return 0;
 }
 
@@ -150,14 +157,15 @@ int apply_alert_remove(struct model *m, const struct command *c, struct err *ret
 	vec_free(&r->params);
 	mailbox_clear(&r->box);
 	vec_remove(&m->recipients, (size_t)(r - m->recipients.v));
-	event_add(m, m->cluster, apply_wanted(c, SAY("its alerts no longer go to ", c->name)).text);
+	event_add(m, m->cluster, apply_wanted(m, c, NOTICE(ALERT_RECIPIENT_REMOVED, c->name)));
 	return 0;
 }
 
 int apply_alert_test(struct model *m, const struct command *c, struct err *ret_err)
 {
-	struct alert a = alert_of(m, ALERT_TEST, model_node_name(m, c->node),
-				  apply_wanted(c, "this is a test").text);
+	struct alert a =
+		alert_of(m, ALERT_TEST, model_node_name(m, c->node),
+			 NOTICE(TEXT, SAY("this is a test", c->reason[0] ? ", " : "", c->reason)));
 	struct recipient *r = find(m, c, ret_err);
 
 	if (!r)
@@ -167,6 +175,7 @@ int apply_alert_test(struct model *m, const struct command *c, struct err *ret_e
 			       r->name);
 	a.node = c->node;
 	mailbox_put(&r->box, a);
+	event_add(m, m->cluster, NOTICE(ALERT_TEST_REQUESTED, r->name, a.subject));
 	return 0;
 }
 
@@ -179,7 +188,8 @@ int apply_alert_sent(struct model *m, const struct command *c, struct err *ret_e
 		return err_set(ret_err, -ESTALE, "that alert for %s waits no more", c->name);
 	STRCPY(r->failed, c->ok ? "" : SAY("on ", model_node_name(m, c->node), ": ", c->text));
 	if (!c->ok && !r->box.failures)
-		event_add(m, m->cluster, SAY("an alert for ", r->name, " failed ", r->failed));
+		event_add(m, m->cluster,
+			  NOTICE(ALERT_FAILED, r->name, model_node_name(m, c->node), c->text));
 	if (a->kind == ALERT_TEST)
 		r->tested = a->index;
 	else

@@ -20,7 +20,7 @@ int apply_node_away(struct model *m, const struct command *c, struct err *ret_er
 		return 0;
 	n->away_until_us = c->size ? m->time_us + (int64_t)c->size * US_PER_S : 0;
 	node_note(m, n,
-		  c->size ? SAY("its corosync restarts: it is not fenced for ", NUM(c->size), " s")
-			  : "stays in the ring");
+		  c->size ? NOTICE(NODE_COROSYNC_RESTARTING, NUM(c->size))
+			  : NOTICE(NODE_COROSYNC_KEPT));
 	return 0;
 }

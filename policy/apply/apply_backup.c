@@ -60,7 +60,9 @@ static void want(struct model *m, struct guest *g, const struct command *c, cons
 	b->scheduled = c->kind == CMD_BACKUP_DUE;
 	STRCPY(b->to, path);
 	STRCPY(b->job, job);
-	event_add(m, g->name, apply_wanted(c, SAY("is to be backed up to ", b->to)).text);
+	if (job[0])
+		event_assume_actor(m, ACTOR_BACKUP_JOB, job);
+	event_add(m, g->name, apply_wanted(m, c, NOTICE(BACKUP_REQUESTED, b->to)));
 }
 
 /* The request would wait for ever. */
@@ -145,9 +147,9 @@ int apply_backup_schedule(struct model *m, const struct command *c, struct err *
 	if (m->level < 9)
 		b->scheduled = false; /* a backup under way deletes nothing by the new counts */
 	event_add(m, g->name,
-		  apply_wanted(c, b->due_us ? SAY("is backed up daily to ", b->place)
-					    : "has no schedule of backups")
-			  .text);
+		  apply_wanted(m, c,
+			       b->due_us ? NOTICE(BACKUP_SCHEDULE_SET, b->place)
+					 : NOTICE(BACKUP_SCHEDULE_REMOVED)));
 	return 0;
 }
 
@@ -180,14 +182,15 @@ static void settle(const struct model *m, struct guest *g, bool again)
 	b->overdue = b->overdue && backup_is_overdue(g, m->time_us);
 }
 
-static int fail(struct model *m, struct guest *g, const char *why)
+/* @node "": the backup has not begun on any. */
+static int fail(struct model *m, struct guest *g, const char *node, const char *error)
 {
 	struct backups *b = g->backups;
 
-	STRCPY(b->failed, why);
+	STRCPY(b->failed, node[0] ? SAY("on ", node, ": ", error) : SAY("since ", error));
 	settle(m, g, true);
 	alert_raise(m, ALERT_BACKUP_FAILED, g->name, SAY("its backup failed ", b->failed));
-	event_add(m, g->name, SAY("its backup failed ", b->failed));
+	event_add(m, g->name, NOTICE(BACKUP_FAILED, node, error));
 	return 0;
 }
 
@@ -212,7 +215,7 @@ int apply_backup_due(struct model *m, const struct command *c, struct err *ret_e
 		}
 		want(m, g, c, next.path, next.job);
 		if (g->recovery == RECOVERY_PENDING)
-			return fail(m, g, "since it is not restored yet");
+			return fail(m, g, "", "it is not restored yet");
 	}
 	if (!g || !g->backups || !g->backups->wanted)
 		return err_set(ret_err, -ESTALE, "no backup of %s is due", c->name);
@@ -231,7 +234,7 @@ int apply_backup_cancel(struct model *m, const struct command *c, struct err *re
 			       g->name);
 	settle(m, g, true);
 	g->backups->failed[0] = '\0';
-	event_add(m, g->name, apply_wanted(c, "its backup is given up").text);
+	event_add(m, g->name, apply_wanted(m, c, NOTICE(BACKUP_CANCELLED)));
 	return 0;
 }
 
@@ -244,7 +247,7 @@ int apply_report_backup(struct model *m, const struct command *c, struct err *re
 		return err_set(ret_err, -ESTALE, "that backup of %s is not wanted any more",
 			       c->name);
 	if (!c->ok)
-		return fail(m, g, SAY("on ", model_node_name(m, c->node), ": ", c->text));
+		return fail(m, g, model_node_name(m, c->node), c->text);
 	b->failed[0] = '\0';
 	STRCPY(b->last, c->detail);
 	STRCPY(b->last_in, b->to);
@@ -252,9 +255,9 @@ int apply_report_backup(struct model *m, const struct command *c, struct err *re
 	if (!b->due_us)
 		STRCPY(b->place, b->to);
 	settle(m, g, false);
-	event_add(m, g->name, SAY("has the backup ", b->last, " in ", b->to));
-	if (m->level >= 9 && c->text[0])
-		event_add(m, g->name, SAY(c->text));
+	event_add(m, g->name, NOTICE(BACKUP_DONE, b->last, b->to));
+	if (c->text[0])
+		event_add(m, g->name, NOTICE(BACKUP_PRUNED, c->text));
 	return 0;
 }
 

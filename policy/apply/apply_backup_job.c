@@ -64,11 +64,6 @@ static void cover_all(const struct model *m, const struct backup_job *job)
 	}
 }
 
-static void tell(struct model *m, const struct command *c, const char *text)
-{
-	event_add(m, c->name, apply_wanted(c, SAY("backup job ", c->name, " ", text)).text);
-}
-
 static int check_set(const struct model *m, const struct command *c, struct err *ret_err)
 {
 	const struct repository *r = apply_find_repository(m, c->job.repository, ret_err);
@@ -104,7 +99,9 @@ int apply_backup_job_set(struct model *m, const struct command *c, struct err *r
 	}
 	*job = wanted;
 	cover_all(m, job);
-	tell(m, c, job->disabled ? "is disabled" : SAY("writes to ", job->repository));
+	event_add(m, c->name,
+		  job->disabled ? NOTICE(BACKUP_JOB_DISABLED, c->name)
+				: NOTICE(BACKUP_JOB_SET, c->name, job->repository));
 	return 0;
 }
 
@@ -126,7 +123,7 @@ int apply_backup_job_delete(struct model *m, const struct command *c, struct err
 		return -ENOENT;
 	vec_remove(&m->backup_jobs, (size_t)(job - m->backup_jobs.v));
 	cover_all(m, NULL);
-	tell(m, c, "is deleted; its backups stay");
+	event_add(m, c->name, NOTICE(BACKUP_JOB_DELETED, c->name));
 	return 0;
 }
 
@@ -150,6 +147,8 @@ int apply_backup_job_run(struct model *m, const struct command *c, struct err *r
 		if (turn && turn->retry_us)
 			turn->retry_us = m->time_us;
 	}
-	tell(m, c, c->ok ? "verifies its backups now" : "runs now");
+	event_add(m, c->name,
+		  c->ok ? NOTICE(BACKUP_JOB_VERIFYING, c->name)
+			: NOTICE(BACKUP_JOB_STARTED, c->name));
 	return 0;
 }

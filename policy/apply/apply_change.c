@@ -18,6 +18,7 @@ struct change {
 	/* It is done: the volume is so from now on. */
 	void (*done)(struct model *m, struct volume *v, const struct volume_task *t);
 	const char *what;	/* "could not be ..." */
+	enum event_kind failed; /* with the fields pool, volume and error */
 };
 
 static int refuse(const struct volume *v, int code, const char *why, struct err *ret_err)
@@ -85,15 +86,10 @@ static int check_export(const struct model *m, const struct volume *v, const str
 	return volume_life_takes(m, c->node, &c->incarnation) ? 0 : refuse(v, -ESTALE, "the node that was to write it has gone", ret_err);
 }
 
-static void tell(struct model *m, const struct volume *v, const char *text)
-{
-	event_add(m, v->name, SAY("volume ", v->pool, "/", v->name, " ", text));
-}
-
 static void resized(struct model *m, struct volume *v, const struct volume_task *t)
 {
 	v->size = t->size;
-	tell(m, v, SAY("has ", NUM(v->size >> 20), " MiB now"));
+	event_add(m, v->name, NOTICE(VOLUME_RESIZED, v->pool, v->name, NUM(v->size >> 20)));
 }
 
 struct volume *volume_rename_record(struct model *m, struct volume *v, const char *name)
@@ -120,7 +116,7 @@ static void renamed(struct model *m, struct volume *v, const struct volume_task 
 	char old[MODEL_NAME_MAX];
 
 	STRCPY(old, v->name);
-	tell(m, v, SAY("is called ", t->name, " now"));
+	event_add(m, v->name, NOTICE(VOLUME_RENAMED, v->pool, v->name, t->name));
 	install_disk_renamed(m, volume_rename_record(m, v, t->name), old);
 }
 
@@ -130,7 +126,7 @@ static void kept(struct model *m, struct volume *v, const struct volume_task *t)
 
 	STRCPY(s.name, t->name);
 	vec_push(&v->snapshots, s);
-	tell(m, v, SAY("has a snapshot ", t->name));
+	event_add(m, v->name, NOTICE(SNAPSHOT_CREATED, v->pool, v->name, t->name));
 }
 
 static void forgotten(struct model *m, struct volume *v, const struct volume_task *t)
@@ -138,7 +134,7 @@ static void forgotten(struct model *m, struct volume *v, const struct volume_tas
 	for (size_t i = v->snapshots.n; i-- > 0;)
 		if (!strcmp(v->snapshots.v[i].name, t->name)) {
 			vec_remove(&v->snapshots, i);
-			tell(m, v, SAY("has no snapshot ", t->name, " any more"));
+			event_add(m, v->name, NOTICE(SNAPSHOT_DELETED, v->pool, v->name, t->name));
 		}
 }
 
@@ -148,21 +144,28 @@ static void reverted(struct model *m, struct volume *v, const struct volume_task
 
 	if (s)
 		v->size = s->size;
-	tell(m, v, SAY("is as it was at ", t->name));
+	event_add(m, v->name, NOTICE(SNAPSHOT_REVERTED, v->pool, v->name, t->name));
 }
 
 static void exported(struct model *m, struct volume *v, const struct volume_task *t)
 {
-	tell(m, v, SAY("was exported to ", t->file, " on ", model_node_name(m, t->node)));
+	event_add(m, v->name,
+		  NOTICE(VOLUME_EXPORTED, v->pool, v->name, model_node_name(m, t->node), t->file));
 }
 
 static const struct change changes[] = {
-	{ CMD_VOLUME_RESIZE, OP_VOLUME_RESIZE, true, false, check_resize, resized, "resized" },
-	{ CMD_VOLUME_RENAME, OP_VOLUME_RENAME, false, false, check_rename, renamed, "renamed" },
-	{ CMD_SNAPSHOT_CREATE, OP_SNAPSHOT_CREATE, true, false, check_snapshot, kept, "kept" },
-	{ CMD_SNAPSHOT_DELETE, OP_SNAPSHOT_DELETE, true, true, check_has, forgotten, "rid of a snapshot" },
-	{ CMD_SNAPSHOT_REVERT, OP_SNAPSHOT_REVERT, false, false, check_has, reverted, "reverted" },
-	{ CMD_IMAGE_EXPORT, OP_IMAGE_EXPORT, false, true, check_export, exported, "exported" },
+	{ CMD_VOLUME_RESIZE, OP_VOLUME_RESIZE, true, false, check_resize, resized, "resized",
+	  EVENT_VOLUME_RESIZE_FAILED },
+	{ CMD_VOLUME_RENAME, OP_VOLUME_RENAME, false, false, check_rename, renamed, "renamed",
+	  EVENT_VOLUME_RENAME_FAILED },
+	{ CMD_SNAPSHOT_CREATE, OP_SNAPSHOT_CREATE, true, false, check_snapshot, kept, "kept",
+	  EVENT_SNAPSHOT_CREATE_FAILED },
+	{ CMD_SNAPSHOT_DELETE, OP_SNAPSHOT_DELETE, true, true, check_has, forgotten,
+	  "rid of a snapshot", EVENT_SNAPSHOT_DELETE_FAILED },
+	{ CMD_SNAPSHOT_REVERT, OP_SNAPSHOT_REVERT, false, false, check_has, reverted, "reverted",
+	  EVENT_SNAPSHOT_REVERT_FAILED },
+	{ CMD_IMAGE_EXPORT, OP_IMAGE_EXPORT, false, true, check_export, exported, "exported",
+	  EVENT_VOLUME_EXPORT_FAILED },
 };
 
 static const struct change *change_by(enum command_kind command, enum op_kind op)
@@ -263,8 +266,11 @@ static void give_task(struct model *m, struct volume *v, const struct change *k,
 	v->revision = m->index;
 	v->reason[0] = '\0';
 	memory_disk_changes(m, v);
-	if (m->level >= 5 && c->reason[0])
-		tell(m, v, apply_wanted(c, SAY("begins ", op_kind_text(k->op), c->detail[0] ? " " : "", c->detail)).text);
+	if (m->level >= NOTICE_LEVEL || (m->level >= 5 && c->reason[0]))
+		event_add(m, v->name,
+			  apply_wanted(m, c,
+				       NOTICE(VOLUME_CHANGE_REQUESTED, v->pool, v->name,
+					      op_kind_text(k->op), c->detail)));
 }
 
 void change_volume_later(struct model *m, struct volume *v, const struct command *c)
@@ -313,7 +319,7 @@ int apply_volume_change(struct model *m, const struct command *c, struct err *re
 static void give_up(struct model *m, struct volume *v, const struct change *k, const char *why)
 {
 	STRCPY(v->reason, SAY("could not be ", k->what, ": ", why));
-	tell(m, v, v->reason);
+	event_add(m, v->name, NOTICE_OF(k->failed, v->pool, v->name, why));
 }
 
 /* A snapshot that failed may be there all the same, in some of the volumes: it is deleted by whoever goes on. */

@@ -131,9 +131,8 @@ static void set_stale(struct model *m, struct volume *v, uint32_t node)
 {
 	if (v->copies.stale != node)
 		event_add(m, v->name,
-			  SAY("volume ", v->pool, "/", v->name, ": its copy on ",
-			      model_node_name(m, node ? node : v->copies.stale),
-			      node ? " is stale" : " is good"));
+			  NOTICE_OF(node ? EVENT_VOLUME_COPY_STALE : EVENT_VOLUME_COPY_GOOD,
+				    v->pool, v->name, model_node_name(m, node ?: v->copies.stale)));
 	if (node && v->copies.stale != node)
 		alert_raise(m, ALERT_COPY_STALE, v->name,
 			    SAY("the copy of ", v->pool, "/", v->name, " on ",
@@ -145,12 +144,12 @@ static void set_stale(struct model *m, struct volume *v, uint32_t node)
 int apply_copy_stale(struct model *m, const struct command *c, struct err *ret_err)
 {
 	const struct guest *g = model_volume_user(m, c->pool, c->name);
-	struct command cancel = { .kind = CMD_MOVE_CANCEL,
-				  .reason = "the target's copy of a volume has become stale" };
+	struct command cancel = { .kind = CMD_MOVE_CANCEL };
 	int rc = copies_check_report(m, c, ret_err);
 
 	if (rc == 0 && g && guest_coming_to(g) == c->node && g->move.phase != MOVE_CANCELLING) {
 		STRCPY(cancel.name, g->name);
+		STRCPY(cancel.reason, notice_store(m->level, NOTICE(CAUSE_TARGET_COPY_STALE)).text);
 		rc = apply_move_cancel(m, &cancel, ret_err);
 	}
 	if (rc == 0)

@@ -51,10 +51,17 @@ static int check_set(const struct node *n, const struct command *c, struct err *
 	return check_others(n, c, ret_err);
 }
 
+static struct notice first_device(const struct model *m, const char *agent)
+{
+	if (!agent[0])
+		return NOTICE(FENCE_DEVICES_REMOVED);
+	return m->level >= 5 ? NOTICE(FENCE_DEVICE_SET, agent)
+			     : NOTICE(TEXT, SAY("is fenced by ", agent));
+}
+
 int apply_node_fence_set(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct node *n = apply_find_node(m, c->node, ret_err);
-	const char *has = m->level >= 5 ? "has the fence device " : "is fenced by ";
 	const struct fence_conf_param *p;
 	int rc = n ? check_set(n, c, ret_err) : -ENOENT;
 
@@ -74,10 +81,7 @@ int apply_node_fence_set(struct model *m, const struct command *c, struct err *r
 		if (c->trust)
 			learn(m, &n->device, c);
 	}
-	node_note(
-		m, n,
-		apply_signed(m, c, c->name[0] ? SAY(has, c->name) : "has no fence device any more")
-			.text);
+	node_note(m, n, apply_signed(m, c, first_device(m, c->name)));
 	return 0;
 }
 
@@ -106,8 +110,8 @@ int apply_fence_tried(struct model *m, const struct command *c, struct err *ret_
 		n->revision = m->index;
 	else
 		node_note(m, n,
-			  c->trust == FENCE_ANSWERS ? "its fence device answers again"
-						    : SAY("ALARM: its fence device: ", c->text));
+			  c->trust == FENCE_ANSWERS ? NOTICE(FENCE_DEVICE_BACK)
+						    : NOTICE(FENCE_DEVICE_FAILED, c->text));
 	return 0;
 }
 
@@ -146,9 +150,9 @@ int apply_fence_add(struct model *m, const struct command *c, struct err *ret_er
 	if (d.level == LEVEL_FABRIC)
 		fence_owe_unfencing(m, n);
 	node_note(m, n,
-		  apply_wanted(c, SAY("has the fence device ", d.agent, " at level ",
-				      d.level ? NUM(d.level) : "fabric"))
-			  .text);
+		  apply_wanted(
+			  m, c,
+			  NOTICE(FENCE_DEVICE_ADDED, d.agent, d.level ? NUM(d.level) : "fabric")));
 	return 0;
 }
 
@@ -167,9 +171,9 @@ int apply_fence_remove(struct model *m, const struct command *c, struct err *ret
 			       "removes all",
 			       n->name);
 	node_note(m, n,
-		  apply_wanted(c, SAY("has lost its fence device ", NUM(i + 1), ", ",
-				      n->fence.more.v[i - 1].agent))
-			  .text);
+		  apply_wanted(
+			  m, c,
+			  NOTICE(FENCE_DEVICE_REMOVED, NUM(i + 1), n->fence.more.v[i - 1].agent)));
 	remove_further(n, (size_t)i - 1);
 	return 0;
 }
@@ -184,10 +188,9 @@ int apply_fence_tune(struct model *m, const struct command *c, struct err *ret_e
 	n->fence.delay_s = c->delay_s;
 	n->fence.patience_s = c->patience_s;
 	node_note(m, n,
-		  apply_wanted(c, SAY("its fencing has retries=", NUM(c->retries),
-				      " delay=", NUM(c->delay_s),
-				      "s patience=", NUM(device_patience_us(n) / US_PER_S), "s"))
-			  .text);
+		  apply_wanted(m, c,
+			       NOTICE(FENCE_TUNED, NUM(c->retries), NUM(c->delay_s),
+				      NUM(device_patience_us(n) / US_PER_S))));
 	return 0;
 }
 
@@ -209,8 +212,6 @@ int apply_unfenced(struct model *m, const struct command *c, struct err *ret_err
 		n->fence.cut = 0;
 	else
 		alert_raise(m, ALERT_FENCE_DEVICE, n->name, SAY("unfencing failed: ", c->text));
-	node_note(m, n,
-		  c->ok ? "is unfenced: its fabric devices are on"
-			: SAY("unfencing failed: ", c->text));
+	node_note(m, n, c->ok ? NOTICE(FENCE_UNFENCED) : NOTICE(FENCE_UNFENCE_FAILED, c->text));
 	return 0;
 }

@@ -147,11 +147,11 @@ static int check_leave(const struct model *m, const struct node *n, struct err *
 }
 
 static void goes(struct model *m, struct node *n, enum going how, const struct command *c,
-		 const char *what)
+		 struct notice what)
 {
 	n->going = how;
 	STRCPY(n->successor, c->name);
-	node_note(m, n, apply_wanted(c, what).text);
+	node_note(m, n, apply_wanted(m, c, what));
 }
 
 int apply_node_leave(struct model *m, const struct command *c, struct err *ret_err)
@@ -166,7 +166,7 @@ int apply_node_leave(struct model *m, const struct command *c, struct err *ret_e
 	rc = check_leave(m, n, ret_err) ?: check_volumes(m, n, c, ret_err);
 	if (rc < 0)
 		return rc;
-	goes(m, n, GOING_LEAVES, c, "leaves the cluster");
+	goes(m, n, GOING_LEAVES, c, NOTICE(NODE_LEAVE_REQUESTED));
 	return 0;
 }
 
@@ -224,9 +224,9 @@ int apply_node_remove(struct model *m, const struct command *c, struct err *ret_
 	    (n->going && !strncmp(n->successor, c->name, sizeof(n->successor))))
 		return 0;
 	if (c->name[0])
-		goes(m, n, GOING_REPLACED, c, SAY("is to be replaced by ", c->name));
+		goes(m, n, GOING_REPLACED, c, NOTICE(NODE_REPLACE_REQUESTED, c->name));
 	else
-		goes(m, n, GOING_REMOVED, c, "is to be removed from the cluster");
+		goes(m, n, GOING_REMOVED, c, NOTICE(NODE_REMOVE_REQUESTED));
 	return 0;
 }
 

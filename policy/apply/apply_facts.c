@@ -58,6 +58,23 @@ static bool change(facts *have, const struct command *c)
 	return changed;
 }
 
+/* Without the values, so that the events of a program that sets a fact every minute are counted as repetitions. */
+static void tell_names(struct model *m, const struct command *c)
+{
+	struct name_list names = { 0 };
+	const struct fact *f;
+
+	vec_each(f, &c->facts)
+		names_add(&names, f->name);
+	vec_each(f, &c->unset)
+		names_add(&names, f->name);
+	if (c->name[0])
+		event_add(m, c->name, NOTICE(GUEST_FACTS_CHANGED, names_line(&names).text));
+	else
+		event_add(m, model_node_name(m, c->node),
+			  NOTICE(NODE_FACTS_CHANGED, names_line(&names).text));
+}
+
 /*
  * Agents tell what they measure again and again: that makes no event, and no reason. But what was decided by the old facts is decided
  * anew.
@@ -76,6 +93,8 @@ int apply_facts_set(struct model *m, const struct command *c, struct err *ret_er
 		return err_set(ret_err, -ENOSPC, "more than %d facts: take others away first", FACTS_MAX);
 	if (!change(have, c))
 		return 0;
+	if (c->actor.type != ACTOR_CLUSTER)
+		tell_names(m, c);
 	if (c->name[0]) {
 		model_guest(m, c->name)->revision = m->index;
 		backup_jobs_follow(m, model_guest(m, c->name));

@@ -26,16 +26,17 @@ struct node *apply_find_node(const struct model *m, uint32_t id, struct err *ret
 	return n;
 }
 
-struct line apply_wanted(const struct command *c, const char *what)
+struct notice apply_wanted(const struct model *m, const struct command *c, struct notice what)
 {
-	return line_join((const char *const[]){ what, c->reason[0] ? ", " : "", c->reason, NULL });
+	if (m->level >= NOTICE_LEVEL || !c->reason[0] || !event_is_recorded(m, what))
+		return what;
+	return NOTICE(TEXT, SAY(notice_store(m->level, what).text,
+				notice_kind(what) != EVENT_KIND_INVALID ? ", " : "", c->reason));
 }
 
-struct line apply_signed(const struct model *m, const struct command *c, const char *what)
+struct notice apply_signed(const struct model *m, const struct command *c, struct notice what)
 {
-	const char *by = m->level >= 5 ? c->reason : "";
-
-	return line_join((const char *const[]){ what, *what && *by ? ", " : "", by, NULL });
+	return m->level >= 5 ? apply_wanted(m, c, what) : what;
 }
 
 int apply_check_grant(const struct model *m, const struct guest *g, const struct command *c,

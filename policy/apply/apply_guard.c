@@ -14,9 +14,10 @@ int apply_guard_set(struct model *m, const struct command *c, struct err *ret_er
 	m->guard.on = c->ok;
 	m->guard.softdog = c->softdog;
 	event_add(m, m->cluster,
-		  apply_wanted(c, SAY("its guard is ", c->ok ? "on" : "off",
-				      c->softdog ? ", and accepts softdog" : ""))
-			  .text);
+		  apply_wanted(m, c,
+			       NOTICE_OF(c->ok ? EVENT_CLUSTER_GUARD_ENABLED
+					       : EVENT_CLUSTER_GUARD_DISABLED,
+					 FLAG_IF(c->softdog))));
 	return 0;
 }
 
@@ -34,15 +35,12 @@ static struct node *find_holder(struct model *m, const struct command *c, struct
 static void tell_terms(struct model *m, struct node *n, const struct guard_terms *t)
 {
 	if (t->away_s && !n->terms.away_s)
-		node_note(m, n,
-			  SAY("leaves in order: it keeps its guests for ", NUM(t->away_s), " s"));
+		node_note(m, n, NOTICE(GUARD_NODE_LEAVING, NUM(t->away_s)));
 	if (t->lease_ms >= GUARD_ALONE_S * 1000 && n->terms.lease_ms < GUARD_ALONE_S * 1000)
-		node_note(m, n,
-			  SAY("the majority leaves in order: guests run on here for ",
-			      NUM(GUARD_ALONE_S / 60), " minutes, and freeze then"));
+		node_note(m, n, NOTICE(GUARD_MAJORITY_LEAVING, NUM(GUARD_ALONE_S / 60)));
 	if (t->lease_ms || !strcmp(t->text, n->terms.text))
 		return;
-	node_note(m, n, SAY("is not guarded: ", t->text));
+	node_note(m, n, NOTICE(GUARD_UNARMED, t->text));
 	if (!guard_why_rests(m) && !n->arbiter && !t->leaves)
 		alert_raise(m, ALERT_UNGUARDED, n->name,
 			    SAY("the guard is on, but the node is not armed: ", t->text));
@@ -97,7 +95,7 @@ int apply_guard_kept(struct model *m, const struct command *c, struct err *ret_e
 	n->guard.bound_ms = n->terms.lease_ms;
 	n->guard.bite_ms = bite_ms(m, n, &n->terms);
 	if (!proved && guard_proves(n))
-		node_note(m, n, SAY("is guarded by its watchdog ", n->terms.text));
+		node_note(m, n, NOTICE(GUARD_ARMED, n->terms.text));
 	return 0;
 }
 
@@ -125,7 +123,7 @@ int apply_guard_expired(struct model *m, const struct command *c, struct err *re
 	note_frozen(m, n);
 	fence_lose_guests(m, n);
 	fence_life_over(m, n, PROOF_EXPIRED, model_node_name(m, c->executor),
-			"is proven frozen or reset: its guard has expired");
+			NOTICE(GUARD_EXPIRED));
 	n->silent = silent; /* it may be heard again in this term */
 	fence_give_back(m);
 	return 0;
@@ -142,9 +140,7 @@ int apply_report_locks(struct model *m, const struct command *c, struct err *ret
 	if (guard_lacks_locks(g) != c->ok)
 		return 0;
 	g->unlocked = c->ok ? 0 : c->epoch;
-	guest_note(m, g,
-		   c->ok ? "holds its image locks again"
-			 : "runs without image locks, since a frozen process may hold them");
+	guest_note(m, g, c->ok ? NOTICE(GUEST_LOCKS_TAKEN) : NOTICE(GUEST_LOCKS_DROPPED));
 	return 0;
 }
 
@@ -161,10 +157,7 @@ void guard_wait_for_others(struct model *m, int64_t closed_us)
 		    n->since_us < m->time_us - closed_us - US_PER_S)
 			continue;
 		n->guard.grace_us = m->time_us + grace;
-		node_note(
-			m, n,
-			SAY("is not here yet, as the whole cluster comes up: its expiry counts in ",
-			    NUM(grace / US_PER_S), " s"));
+		node_note(m, n, NOTICE(GUARD_EXPIRY_DELAYED, NUM(grace / US_PER_S)));
 	}
 }
 

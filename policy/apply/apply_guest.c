@@ -182,10 +182,10 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 	g->defined = m->level >= 6 ? m->index : 0;
 	lookup_add_guest(m, g);
 	if (g->saved && !memory_fits(g->saved->machine, g))
-		memory_drop(m, g, "the new definition takes something away");
+		memory_drop(m, g, NOTICE(CAUSE_DEFINITION_SHRANK));
 	guest_keep_sum(g, c->sum);
 	backup_jobs_follow(m, g);
-	guest_note(m, g, apply_signed(m, c, "defined").text);
+	guest_note(m, g, apply_signed(m, c, NOTICE(GUEST_DEFINED)));
 	return 0;
 }
 
@@ -202,7 +202,7 @@ int apply_guest_undefine(struct model *m, const struct command *c, struct err *r
 			       guest_state_text(g->state));
 	memory_forget_guest(m, g);
 	install_forget(m, g);
-	event_add(m, g->name, apply_signed(m, c, "undefined").text);
+	event_add(m, g->name, apply_signed(m, c, NOTICE(GUEST_DELETED)));
 	lookup_remove_guest(m, g);
 	map_remove(m->guests, c->name);
 	return 0;

@@ -67,7 +67,7 @@ void machine_changed(struct model *m, struct guest *g, const struct operation *o
 	operation_end(m, g);
 	settle(m, g, g->change.now, g->change.then);
 	guest_volumes_found(m, g);
-	guest_note(m, g, SAY("runs with the change on ", model_node_name(m, op->node)));
+	guest_note(m, g, NOTICE(GUEST_CHANGED_LIVE, model_node_name(m, op->node)));
 }
 
 /* The executor says so only when the machine is as it was. */
@@ -78,7 +78,7 @@ void machine_not_changed(struct model *m, struct guest *g, const struct operatio
 	operation_end(m, g);
 	settle(m, g, NULL, NULL);
 	STRCPY(g->change.failed, SAY(c->text));
-	guest_note(m, g, SAY("stays as it was: ", c->text));
+	guest_note(m, g, NOTICE(GUEST_CHANGE_FAILED, c->text));
 }
 
 /* A crash makes the next start at any time: it must be possible. */
@@ -170,6 +170,21 @@ static void order_change(struct model *m, struct guest *g, const struct guest *d
 	operation_order(m, g, OP_CHANGE, &g->owner);
 }
 
+static bool is_same(const struct guest *a, const struct guest *b)
+{
+	_cleanup_(buf_free) struct buf first = { 0 }, second = { 0 };
+
+	record_out(&definition_record, a, &first);
+	record_out(&definition_record, b, &second);
+	return first.len == second.len && !memcmp(first.data, second.data, first.len);
+}
+
+static bool changes_nothing(const struct guest *g, const struct command *c)
+{
+	return !c->devices && is_same(g->next ?: g, c->guest) &&
+	       (!g->owner.node || is_same(g, c->guest->change.now));
+}
+
 int apply_guest_change(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
@@ -178,16 +193,19 @@ int apply_guest_change(struct model *m, const struct command *c, struct err *ret
 	if (rc < 0)
 		return rc;
 	g->change.failed[0] = '\0';
+	if (m->level >= NOTICE_LEVEL && changes_nothing(g, c))
+		return 0;
 	if (g->saved && !memory_fits(g->saved->machine, c->guest))
-		memory_drop(m, g, "the change takes something away");
+		memory_drop(m, g, NOTICE(CAUSE_CHANGE_SHRANK));
 	if (c->devices)
 		order_change(m, g, c->guest);
 	else
 		settle(m, g, g->owner.node ? c->guest->change.now : c->guest, c->guest);
 	guest_note(m, g,
-		   apply_wanted(c, SAY(c->devices ? "is to change" : "changed",
-				       c->detail[0] ? ": " : "", c->detail))
-			   .text);
+		   apply_wanted(m, c,
+				NOTICE_OF(c->devices ? EVENT_GUEST_CHANGE_REQUESTED
+						     : EVENT_GUEST_CHANGED,
+					  c->detail)));
 	return 0;
 }
 
@@ -238,9 +256,9 @@ int apply_guest_rename(struct model *m, const struct command *c, struct err *ret
 	g->defined = m->index;
 	map_put(m->guests, g->name, g);
 	lookup_add_guest(m, g);
-	memory_drop(m, g, "it has another name");
+	memory_drop(m, g, NOTICE(CAUSE_GUEST_RENAMED));
 	backup_note_rename(m, g, c->name);
 	backup_jobs_follow(m, g);
-	guest_note(m, g, apply_wanted(c, SAY("renamed from ", c->name)).text);
+	guest_note(m, g, apply_wanted(m, c, NOTICE(GUEST_RENAMED, c->name)));
 	return 0;
 }

@@ -42,7 +42,7 @@ int apply_guest_manage(struct model *m, const struct command *c, struct err *ret
 		return 0;
 	g->manager = manager;
 	g->resource = (struct guest_resource){ 0 };
-	guest_note(m, g, apply_wanted(c, SAY("is managed by ", manager_text(manager))).text);
+	guest_note(m, g, apply_wanted(m, c, NOTICE(GUEST_MANAGER_SET, manager_text(manager))));
 	if (manager == MANAGER_DOMUS || g->owner.node)
 		return 0;
 	/* A guest that was waiting to start is not Domus's to start any more. */
@@ -60,7 +60,8 @@ int apply_guest_stay(struct model *m, const struct command *c, struct err *ret_e
 	if (!g->wants_move && !guest_coming_to(g))
 		return err_set(ret_err, -EINVAL,
 			       "%s has no migration that could still be cancelled", g->name);
-	STRCPY(cancel.reason, apply_wanted(c, "the migration is cancelled").text);
+	STRCPY(cancel.reason,
+	       notice_store(m->level, apply_wanted(m, c, NOTICE(MIGRATION_CANCELLED))).text);
 	return (g->wants_move ? apply_move_refuse : apply_move_cancel)(m, &cancel, ret_err);
 }
 
@@ -85,10 +86,7 @@ int apply_resource_define(struct model *m, const struct command *c, struct err *
 		if (g->sums.v[i] != c->sum)
 			continue;
 		if (i + 1 < g->sums.n)
-			guest_note(
-				m, g,
-				apply_wanted(c, "keeps its definition: the file is an older copy")
-					.text);
+			guest_note(m, g, apply_wanted(m, c, NOTICE(GUEST_DEFINITION_KEPT)));
 		return 0;
 	}
 	rc = apply_guest_define(m, c, ret_err);
@@ -151,7 +149,7 @@ int apply_resource_migrate(struct model *m, const struct command *c, struct err 
 	/* Pacemaker shows no reason for a failed migrate_to, so the guest's history keeps it. */
 	if (rc < 0 && g && g->state == GUEST_RUNNING && g->owner.node != c->node &&
 	    apply_check_manager(g, c, NULL) == 0) {
-		guest_note(m, g, err.text);
+		guest_note(m, g, NOTICE(MIGRATION_REFUSED, err.text));
 		return 0;
 	}
 	if (rc < 0)

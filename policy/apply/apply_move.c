@@ -50,38 +50,40 @@ static void count_failure(struct model *m, struct guest *g)
 	g->move_retry_us = m->time_us + ha_conf_default.drain_retry_us;
 }
 
-static struct line what_failed(const struct model *m, const struct guest *g, const char *why)
+static struct notice what_failed(const struct model *m, const struct guest *g, struct notice why)
 {
 	if (g->move.phase == MOVE_SENDING && g->move.failed[0])
-		why = g->move.failed;
-	return line_join((const char *const[]){ "migration of ", g->name, " to ",
-						target_name(m, g), " failed: ", why, NULL });
+		why = notice_load(g->move.failed);
+	return notice_because(NOTICE(CAUSE_MIGRATION_FAILED, g->name, target_name(m, g)), why);
 }
 
 /* It runs at its source, which never stopped owning it. */
-static void goes_on_at_source(struct model *m, struct guest *g, const char *failed)
+static void goes_on_at_source(struct model *m, struct guest *g, struct notice failed)
 {
-	guest_happens(m, g, EV_RUNS, SAY(failed, "; it goes on at ", owner_name(m, g)), NULL);
+	guest_happens(m, g, EV_RUNS,
+		      notice_because(NOTICE(MIGRATION_FAILED, owner_name(m, g)), failed), NULL);
 }
 
 /* Nothing was sent yet, or the source runs again already. */
-static void failed_at_source(struct model *m, struct guest *g, const char *why)
+static void failed_at_source(struct model *m, struct guest *g, struct notice why)
 {
 	count_failure(m, g);
-	goes_on_at_source(m, g, what_failed(m, g, why).text);
+	goes_on_at_source(m, g, what_failed(m, g, why));
 }
 
 /* The target's process is ended by its executor, because it is no target any more. */
-static void cancel_sending(struct model *m, struct guest *g, const char *why)
+static void cancel_sending(struct model *m, struct guest *g, struct notice why)
 {
 	count_failure(m, g);
 	if (g->move.phase == MOVE_SENDING)
-		STRCPY(g->move.failed, what_failed(m, g, why).text);
+		STRCPY(g->move.failed, notice_store(m->level, what_failed(m, g, why)).text);
 	g->move.phase = MOVE_CANCELLING;
 	g->move.target = (struct owner){ 0 };
 	g->move.sent = g->move.loaded = false;
 	operation_order(m, g, OP_RESUME_SOURCE, &g->owner);
-	guest_note(m, g, SAY(g->move.failed, "; ", owner_name(m, g), " is to go on with it"));
+	guest_note(m, g,
+		   notice_because(NOTICE(MIGRATION_ROLLING_BACK, owner_name(m, g)),
+				  notice_load(g->move.failed)));
 }
 
 static bool says(const struct model *m, uint32_t node, const char *fact)
@@ -110,10 +112,10 @@ static void fix_manner(struct model *m, struct guest *g, uint32_t target)
 	g->manner.plain |= says(m, g->owner.node, "migration_plain") && says(m, target, "migration_plain");
 	g->manner.new_way = true;
 	if (g->manner.plain)
-		event_add(m, g->name, "this migration is not encrypted");
+		event_add(m, g->name, NOTICE(MIGRATION_UNENCRYPTED));
 	if (g->manner.streams > 1 && !bears_streams(m, g->owner.node)) {
 		g->manner.streams = 1;
-		event_add(m, g->name, "this migration uses one stream: a QEMU before 10 can crash when one of several breaks");
+		event_add(m, g->name, NOTICE(MIGRATION_SINGLE_STREAM));
 	}
 }
 
@@ -141,7 +143,7 @@ int apply_move_begin(struct model *m, const struct command *c, struct err *ret_e
 	g->wants_move = false;
 	g->wanted_node = 0;
 	operation_order(m, g, OP_PREPARE_IN, &g->move.target);
-	return guest_happens(m, g, EV_MOVE_BEGUN, c->reason, ret_err);
+	return guest_happens(m, g, EV_MOVE_BEGUN, notice_load(c->reason), ret_err);
 }
 
 int apply_move_cancel(struct model *m, const struct command *c, struct err *ret_err)
@@ -151,11 +153,11 @@ int apply_move_cancel(struct model *m, const struct command *c, struct err *ret_
 	if (!g)
 		return -ENOENT;
 	if (g->state == GUEST_MIGRATING && g->move.phase == MOVE_PREPARING)
-		failed_at_source(m, g, c->reason);
+		failed_at_source(m, g, notice_load(c->reason));
 	else if (g->state == GUEST_MIGRATING &&
 		 (g->move.phase == MOVE_SENDING ||
 		  (g->move.phase == MOVE_CANCELLING && !g->operation)))
-		cancel_sending(m, g, c->reason);
+		cancel_sending(m, g, notice_load(c->reason));
 	else
 		return err_set(ret_err, -ESTALE, "guest %s has no migration that can be cancelled",
 			       g->name);
@@ -172,7 +174,7 @@ int apply_move_refuse(struct model *m, const struct command *c, struct err *ret_
 	g->wanted_node = 0;
 	if (g->move.phase == MOVE_NONE)
 		g->manner = (struct manner){ 0 };
-	guest_note(m, g, c->reason);
+	guest_note(m, g, notice_load(c->reason));
 	return 0;
 }
 
@@ -180,7 +182,7 @@ void move_prepare_failed(struct model *m, struct guest *g, const struct operatio
 			 const struct command *c)
 {
 	(void)op;
-	failed_at_source(m, g, c->text);
+	failed_at_source(m, g, NOTICE(CAUSE_ERROR, c->text));
 }
 
 void move_prepared(struct model *m, struct guest *g, const struct operation *op,
@@ -188,7 +190,7 @@ void move_prepared(struct model *m, struct guest *g, const struct operation *op,
 {
 	(void)op;
 	if (!c->detail[0]) {
-		failed_at_source(m, g, "the target gave no address");
+		failed_at_source(m, g, NOTICE(CAUSE_TARGET_WITHOUT_ADDRESS));
 		return;
 	}
 	STRCPY(g->move.address, c->detail);
@@ -205,7 +207,7 @@ static void try_hand_over(struct model *m, struct guest *g)
 {
 	if (!g->move.sent || !g->move.loaded || !owner_online(m, &g->move.target))
 		return;
-	guest_note(m, g, SAY("handed over from ", owner_name(m, g), " to ", target_name(m, g)));
+	guest_note(m, g, NOTICE(MIGRATION_HANDED_OVER, owner_name(m, g), target_name(m, g)));
 	carry_hand_over(m, g);
 	g->owner = g->move.target;
 	g->hypervisor[0] = '\0';
@@ -268,7 +270,7 @@ static void try_harder(struct model *m, struct guest *g, const char *why)
 	g->move.deadline_us = m->time_us + ha_conf_default.move_deadline_us;
 	g->move.loaded = false;
 	operation_order(m, g, OP_PREPARE_IN, &g->move.target);
-	guest_note(m, g, SAY(why, "; the migration begins anew", g->manner.streams > 1 ? " with several streams" : "", ", and may slow the guest down"));
+	guest_note(m, g, NOTICE(MIGRATION_RETRIED, why, FLAG_IF(g->manner.streams > 1)));
 }
 
 /* Its executor has seen the guest run again before it reported. */
@@ -281,7 +283,7 @@ void move_send_failed(struct model *m, struct guest *g, const struct operation *
 	if (c->too_busy && !g->manner.brakes && g->state == GUEST_MIGRATING && is_missed(m, g))
 		try_harder(m, g, c->text);
 	else
-		failed_at_source(m, g, c->text);
+		failed_at_source(m, g, NOTICE(CAUSE_ERROR, c->text));
 }
 
 void move_activated(struct model *m, struct guest *g, const struct operation *op,
@@ -301,8 +303,8 @@ void move_activated(struct model *m, struct guest *g, const struct operation *op
 					   .index = m->index,
 					   .time_us = m->time_us };
 	guest_happens(m, g, EV_RUNS,
-		      SAY("migrated to ", owner_name(m, g), " in ", NUM(g->move.total_ms),
-			  " ms, downtime ", NUM(g->move.downtime_ms), " ms"),
+		      NOTICE(MIGRATION_DONE, owner_name(m, g), NUM(g->move.total_ms),
+			     NUM(g->move.downtime_ms)),
 		      NULL);
 }
 
@@ -311,9 +313,7 @@ void move_activate_failed(struct model *m, struct guest *g, const struct operati
 {
 	(void)op;
 	guest_failure(m, g, g->owner.node, true);
-	guest_process_gone(
-		m, g,
-		SAY("could not go on at ", owner_name(m, g), " after the hand-over: ", c->text));
+	guest_process_gone(m, g, NOTICE(MIGRATION_ACTIVATION_FAILED, owner_name(m, g), c->text));
 }
 
 void move_resumed(struct model *m, struct guest *g, const struct operation *op,
@@ -321,7 +321,7 @@ void move_resumed(struct model *m, struct guest *g, const struct operation *op,
 {
 	(void)op;
 	(void)c;
-	goes_on_at_source(m, g, g->move.failed);
+	goes_on_at_source(m, g, notice_load(g->move.failed));
 }
 
 void move_resume_failed(struct model *m, struct guest *g, const struct operation *op,
@@ -329,7 +329,7 @@ void move_resume_failed(struct model *m, struct guest *g, const struct operation
 {
 	(void)op;
 	guest_failure(m, g, g->owner.node, false);
-	guest_process_gone(m, g, SAY("could not go on at ", owner_name(m, g), ": ", c->text));
+	guest_process_gone(m, g, NOTICE(MIGRATION_ROLLBACK_FAILED, owner_name(m, g), c->text));
 }
 
 /* Before the hand-over, with that target. */
@@ -366,11 +366,11 @@ int apply_report_broken(struct model *m, const struct command *c, struct err *re
 	if (!g)
 		return -ENOENT;
 	if (move_is(g, c->epoch) && g->move.phase == MOVE_PREPARING)
-		failed_at_source(m, g, c->text);
+		failed_at_source(m, g, NOTICE(CAUSE_ERROR, c->text));
 	else if (move_is(g, c->epoch) && source_will_tell(g))
 		hurry(m, g);
 	else if (move_is(g, c->epoch))
-		cancel_sending(m, g, c->text);
+		cancel_sending(m, g, NOTICE(CAUSE_ERROR, c->text));
 	else if (g->move.phase == MOVE_ACTIVATING && g->owner.epoch == c->epoch)
 		move_activate_failed(m, g, NULL,
 				     c); /* it broke while the hand-over was on its way */
@@ -383,15 +383,20 @@ int apply_report_broken(struct model *m, const struct command *c, struct err *re
 int apply_report_objection(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
-	const char *target = model_node_name(m, c->node);
+	const struct notice objection = NOTICE(CAUSE_TARGET_OBJECTS, c->text);
 
 	if (!g)
 		return -ENOENT;
 	if (!move_is(g, c->epoch)) {
-		guest_note(m, g, SAY("migration of ", g->name, " to ", target, " failed: QEMU there says: ", c->text));
+		struct notice failed =
+			NOTICE(CAUSE_MIGRATION_FAILED, g->name, model_node_name(m, c->node));
+
+		guest_note(m, g,
+			   notice_because(NOTICE(MIGRATION_REJECTED),
+					  notice_because(failed, objection)));
 		return 0;
 	}
-	STRCPY(g->move.failed, SAY("QEMU there says: ", c->text));
+	STRCPY(g->move.failed, notice_store(m->level, objection).text);
 	g->revision = m->index;
 	return 0;
 }

@@ -4,6 +4,7 @@
 #include "downtime.h"
 
 #include "policy/device.h"
+#include "policy/level8.h"
 #include "policy/update.h"
 #include "policy/watchdog.h"
 
@@ -13,7 +14,7 @@ int apply_cluster_name(struct model *m, const struct command *c, struct err *ret
 		return err_set(ret_err, -EINVAL,
 			       "a cluster's name is letters, digits, '.', '-' and '_'");
 	STRCPY(m->cluster, c->name);
-	event_add(m, m->cluster, "is this cluster's name");
+	event_add(m, m->cluster, NOTICE(CLUSTER_NAMED));
 	return 0;
 }
 
@@ -21,7 +22,7 @@ int apply_note(struct model *m, const struct command *c, struct err *ret_err)
 {
 	if (!name_is_fine(c->name) || !c->text[0])
 		return err_set(ret_err, -EINVAL, "a note is about something, and says something");
-	event_add(m, c->name, apply_wanted(c, c->text).text);
+	event_add(m, c->name, apply_wanted(m, c, notice_load(c->text)));
 	return 0;
 }
 
@@ -37,9 +38,7 @@ int apply_arm(struct model *m, const struct command *c, struct err *ret_err)
 		STRCPY(m->disarmed.by, c->reason);
 	}
 	event_add(m, m->cluster,
-		  apply_wanted(c, c->ok ? "is armed: policy acts by itself again"
-					: "is disarmed: nobody is fenced, nothing is recovered or moved by itself")
-			  .text);
+		  apply_wanted(m, c, c->ok ? NOTICE(CLUSTER_ARMED) : NOTICE(CLUSTER_DISARMED)));
 	return 0;
 }
 
@@ -72,7 +71,7 @@ int apply_level(struct model *m, const struct command *c, struct err *ret_err)
 	m->level = c->level;
 	if (before < 9 && m->level >= 9)
 		begin_level_9(m);
-	event_add(m, m->cluster, SAY("all its agents speak version ", NUM(m->level), ": older ones take no part any more"));
+	event_add(m, m->cluster, NOTICE(CLUSTER_LEVEL_RAISED, NUM(m->level)));
 	return 0;
 }
 
@@ -91,6 +90,18 @@ void apply_forget_move_failures(struct model *m, const struct node *n)
 	}
 }
 
+static bool stays_on(const char *reason, const struct node *n)
+{
+	const struct notice what = notice_load(reason);
+	enum event_kind kind = notice_kind(what);
+
+	if (kind == EVENT_TEXT)
+		return level8_stays_on(reason, n->name);
+	return (kind == EVENT_MIGRATION_DRAIN_BLOCKED ||
+		kind == EVENT_MIGRATION_SHUTDOWN_BLOCKED) &&
+	       !strcmp(notice_value(what, "node").text, n->name);
+}
+
 /* A guest's last reason is shown with its state: "stays on n1, which is drained" would be wrong now. */
 static void outdate_reasons(struct model *m, const struct node *n)
 {
@@ -98,15 +109,18 @@ static void outdate_reasons(struct model *m, const struct node *n)
 	struct guest *g;
 
 	while ((g = map_next(m->guests, &it)))
-		if (node_owns(n, g) && g->reasons.n && strstr(g->reasons.v[g->reasons.n - 1].text, SAY("stays on ", n->name, ",")))
-			guest_note(m, g, SAY(n->name, " takes guests again"));
+		if (node_owns(n, g) && stays_on(guest_last_reason(g), n))
+			guest_note(m, g, NOTICE(MIGRATION_UNBLOCKED, n->name));
 }
 
 static int set_drain(struct model *m, const struct command *c, bool drain, struct err *ret_err)
 {
 	struct node *n = apply_find_node(m, c->node, ret_err);
 	struct update_host *updated = update_host(&m->update, c->node);
-	struct line why = apply_wanted(c, drain ? "to be drained" : "takes guests again");
+	struct notice why =
+		apply_wanted(m, c,
+			     drain ? NOTICE(NODE_DRAIN_REQUESTED, FLAG_IF(c->with_disks))
+				   : NOTICE(NODE_ACTIVATED));
 
 	if (!n)
 		return -ENOENT;
@@ -124,9 +138,9 @@ static int set_drain(struct model *m, const struct command *c, bool drain, struc
 	n->revision = m->index;
 	apply_forget_move_failures(m, n);
 	if (node_online(n))
-		node_happens(m, n, node_event_here(n), why.text);
+		node_settle(m, n, why);
 	else
-		node_note(m, n, why.text);
+		node_note(m, n, why);
 	if (m->level >= 5 && n->state == NODE_ONLINE)
 		outdate_reasons(m, n);
 	return 0;
@@ -135,11 +149,14 @@ static int set_drain(struct model *m, const struct command *c, bool drain, struc
 int apply_node_drain(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct node *n = model_node(m, c->node);
+	bool was_drained = n && n->drain;
 	int rc = set_drain(m, c, true, ret_err);
 
 	if (rc == 0 && n->drains_disks != c->with_disks) {
 		n->drains_disks = c->with_disks;
 		n->revision = m->index;
+		if (was_drained && m->level >= NOTICE_LEVEL)
+			node_note(m, n, NOTICE(NODE_DRAIN_REQUESTED, FLAG_IF(c->with_disks)));
 	}
 	return rc;
 }
@@ -169,9 +186,10 @@ int apply_node_shutdown(struct model *m, const struct command *c, struct err *re
 	n->revision = m->index;
 	apply_forget_move_failures(m, n);
 	if (n->state == NODE_MAINTENANCE)
-		node_note(m, n, apply_wanted(c, "is to be shut down").text);
+		node_note(m, n, apply_wanted(m, c, NOTICE(NODE_SHUTDOWN_REQUESTED)));
 	else
-		node_happens(m, n, node_event_here(n), apply_wanted(c, "is to be shut down").text);
+		node_happens(m, n, node_event_here(n),
+			     apply_wanted(m, c, NOTICE(NODE_SHUTDOWN_REQUESTED)));
 	return 0;
 }
 
@@ -212,7 +230,7 @@ int apply_node_fence(struct model *m, const struct command *c, struct err *ret_e
 	if (m->level >= 7)
 		STRCPY(n->fence.why, c->reason);
 	n->fence_retry_us = 0;
-	node_note(m, n, apply_wanted(c, "is to be fenced").text);
+	node_note(m, n, apply_wanted(m, c, NOTICE(FENCE_REQUESTED)));
 	return 0;
 }
 
@@ -241,7 +259,7 @@ int apply_node_confirm_off(struct model *m, const struct command *c, struct err 
 			       n->name);
 	if (c->text[0])
 		STRCPY(by, c->text);
-	fence_life_over(m, n, PROOF_CONFIRMED, by, SAY("proven off: ", by, " confirmed it"));
+	fence_life_over(m, n, PROOF_CONFIRMED, by, NOTICE(FENCE_CONFIRMED, by));
 	fence_give_back(m);
 	return 0;
 }
@@ -254,13 +272,14 @@ int apply_report_facts(struct model *m, const struct command *c, struct err *ret
 		return -ENOENT;
 	if (c->detail[0] && (!name_is_fine(c->detail) || strlen(c->detail) >= sizeof(n->version)))
 		return err_set(ret_err, -EINVAL, "a version is a word of up to %zu letters", sizeof(n->version) - 1);
+	if (n->version[0] && strcmp(n->version, c->detail) != 0)
+		event_add(m, n->name, NOTICE(NODE_AGENT_UPDATED, c->detail));
 	STRCPY(n->version, c->detail);
 	if (n->memory_mib == c->memory_mib && n->cpus == c->cpus)
 		return 0;
 	n->memory_mib = c->memory_mib;
 	n->cpus = c->cpus;
-	node_note(m, n,
-		  SAY("has ", NUM(n->memory_mib), " MiB for guests and ", NUM(n->cpus), " CPUs"));
+	node_note(m, n, NOTICE(NODE_CAPACITY_CHANGED, NUM(n->memory_mib), NUM(n->cpus)));
 	return 0;
 }
 
@@ -301,7 +320,7 @@ int apply_fence(struct model *m, const struct command *c, struct err *ret_err)
 	history_begin(m, n, c->reason);
 	fence_owe_unfencing(m, n);
 	n->fence_operation = op->id;
-	node_note(m, n, c->reason);
+	node_note(m, n, notice_load(c->reason));
 	fence_lose_guests(m, n);
 	return 0;
 }

@@ -9,7 +9,7 @@
 static int note_waiting(struct model *m, struct guest *g, const char *why)
 {
 	if (strcmp(guest_last_reason(g), why) != 0)
-		guest_note(m, g, why);
+		guest_note(m, g, notice_load(why));
 	return 0;
 }
 
@@ -34,7 +34,7 @@ int apply_guest_start(struct model *m, const struct command *c, struct err *ret_
 	cpu_granted(m, g);
 	install_granted(g);
 	operation_order(m, g, OP_START, &g->owner);
-	return guest_happens(m, g, EV_GRANTED, c->reason, ret_err);
+	return guest_happens(m, g, EV_GRANTED, notice_load(c->reason), ret_err);
 }
 
 /* An overdue start is killed: the node counts as one where it cannot start. */
@@ -62,7 +62,7 @@ int apply_guest_stop(struct model *m, const struct command *c, struct err *ret_e
 		return 0;
 	count_overdue_start(m, g);
 	operation_order(m, g, c->stop_now ? OP_KILL : OP_STOP, &g->owner);
-	return guest_happens(m, g, EV_STOP_ORDERED, c->reason, ret_err);
+	return guest_happens(m, g, EV_STOP_ORDERED, notice_load(c->reason), ret_err);
 }
 
 static int order(struct model *m, const struct command *c, enum op_kind kind, enum guest_state from,
@@ -76,7 +76,7 @@ static int order(struct model *m, const struct command *c, enum op_kind kind, en
 		return err_set(ret_err, -ESTALE, "guest %s is %s: %s makes no sense now", g->name,
 			       guest_state_text(g->state), op_kind_text(kind));
 	operation_order(m, g, kind, &g->owner);
-	guest_note(m, g, c->reason);
+	guest_note(m, g, notice_load(c->reason));
 	return 0;
 }
 
@@ -96,7 +96,7 @@ int apply_guest_hold(struct model *m, const struct command *c, struct err *ret_e
 
 	if (!g)
 		return -ENOENT;
-	return guest_happens(m, g, EV_GIVEN_UP, c->reason, ret_err);
+	return guest_happens(m, g, EV_GIVEN_UP, notice_load(c->reason), ret_err);
 }
 
 /* A start that waits takes as long as it takes, while its executor says so again and again. */

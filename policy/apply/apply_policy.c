@@ -56,6 +56,6 @@ int apply_policy_set(struct model *m, const struct command *c, struct err *ret_e
 	v->time_us = m->time_us;
 	v->text = mem_strdup(c->policy);
 	STRCPY(v->by, c->reason);
-	event_add(m, m->cluster, apply_wanted(c, c->ok ? "has a new policy, though it contradicts itself or what there is" : "has a new policy").text);
+	event_add(m, m->cluster, apply_wanted(m, c, NOTICE(CLUSTER_RULES_SET, FLAG_IF(c->ok))));
 	return model_take_rules(m);
 }

@@ -24,8 +24,11 @@ bool apply_other_is_here(const struct model *m, const struct node *but);
 /* Of the guests at @n: they are to go, whatever has failed before. */
 void apply_forget_move_failures(struct model *m, const struct node *n);
 
-/* What is wanted from now on, and whose order that was if @c knows: both, for `why`. */
-struct line apply_wanted(const struct command *c, const char *what);
+/*
+ * @what; below level 9, where events have no actor, its sentence with who requested @c. Only kinds that level 8
+ * had need this.
+ */
+struct notice apply_wanted(const struct model *m, const struct command *c, struct notice what);
 
 /* The handlers: apply_guest_define and so on, one for each row of command_list.h. */
 #define COMMAND(kind, handler, ...) apply_fn apply_##handler;
@@ -104,8 +107,8 @@ int snapshot_change_guest(struct model *m, const struct command *c, struct err *
 bool volume_life_takes(const struct model *m, uint32_t node, const struct id *incarnation);
 /* Moves the record of an idle volume to another name, and returns it. @v is not valid any more. */
 struct volume *volume_rename_record(struct model *m, struct volume *v, const char *name);
-/* Drops the record; @how ends the event. */
-void volume_remove(struct model *m, const struct volume *v, const char *how);
+/* Drops the record; @what is the event. */
+void volume_remove(struct model *m, const struct volume *v, struct notice what);
 /* It fails, and deleting it touches nothing in the pool. */
 void volume_lose(struct model *m, struct volume *v, const char *why);
 /* Nothing is being done to it, and nothing waits to be. */
@@ -115,8 +118,8 @@ void volume_rest(struct model *m, struct volume *v);
 int pool_check_ours(const struct model *m, const char *pool, struct err *ret_err);
 int volume_check_idle(const struct volume *v, struct err *ret_err);
 /* These two leave the order to policy, since an entry of the ledger orders one operation only. A volume in use is not deleted. */
-void volume_create_later(struct model *m, const struct volume *like, const char *name, const char *why);
-void volume_delete_later(struct model *m, struct volume *v, const char *why);
+void volume_create_later(struct model *m, const struct volume *like, const char *name, struct notice cause);
+void volume_delete_later(struct model *m, struct volume *v, struct notice cause);
 /* Likewise, if @v holds saved memory that nobody needs any more. */
 void volume_delete_unheld(struct model *m, struct volume *v);
 /* Orders it; @at: whom. Valid until the next one is added. */
@@ -130,8 +133,8 @@ struct volume *apply_find_volume(const struct model *m, const char *pool, const 
 int apply_check_grant(const struct model *m, const struct guest *g, const struct command *c,
 		      struct err *ret_err);
 
-/* As apply_wanted, for events that name the person from level 5 on only. @what may be "". */
-struct line apply_signed(const struct model *m, const struct command *c, const char *what);
+/* As apply_wanted, for events that name the person from level 5 on only. @what may be NO_NOTICE. */
+struct notice apply_signed(const struct model *m, const struct command *c, struct notice what);
 
 /* apply_manager.c: -EBUSY for an order of the side that does not manage @g, which may be NULL. */
 int apply_check_manager(const struct guest *g, const struct command *c, struct err *ret_err);

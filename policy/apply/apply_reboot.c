@@ -27,8 +27,8 @@ int apply_guest_reboot(struct model *m, const struct command *c, struct err *ret
 			       g->name, manager_text(g->manager));
 	g->reboots = true;
 	operation_order(m, g, c->stop_now ? OP_KILL : OP_STOP, &g->owner);
-	return guest_happens(m, g, EV_STOP_ORDERED, apply_wanted(c, "it is to reboot").text,
-			     ret_err);
+	return guest_happens(m, g, EV_STOP_ORDERED,
+			     apply_wanted(m, c, NOTICE(GUEST_REBOOT_REQUESTED)), ret_err);
 }
 
 void reboot_go_on(struct model *m, struct guest *g, uint32_t node)
@@ -47,7 +47,7 @@ int apply_guest_reset(struct model *m, const struct command *c, struct err *ret_
 		return rc;
 	g->change.failed[0] = '\0';
 	operation_order(m, g, OP_RESET, &g->owner);
-	guest_note(m, g, apply_wanted(c, "is to be reset").text);
+	guest_note(m, g, apply_wanted(m, c, NOTICE(GUEST_RESET_REQUESTED)));
 	return 0;
 }
 
@@ -56,7 +56,7 @@ void machine_reset(struct model *m, struct guest *g, const struct operation *op,
 {
 	(void)c;
 	operation_end(m, g);
-	guest_note(m, g, SAY("was reset on ", model_node_name(m, op->node)));
+	guest_note(m, g, NOTICE(GUEST_RESET, model_node_name(m, op->node)));
 }
 
 void machine_not_reset(struct model *m, struct guest *g, const struct operation *op,
@@ -65,5 +65,5 @@ void machine_not_reset(struct model *m, struct guest *g, const struct operation 
 	(void)op;
 	operation_end(m, g);
 	STRCPY(g->change.failed, SAY(c->text));
-	guest_note(m, g, SAY("could not be reset: ", c->text));
+	guest_note(m, g, NOTICE(GUEST_RESET_FAILED, c->text));
 }

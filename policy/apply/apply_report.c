@@ -10,7 +10,7 @@ static void started(struct model *m, struct guest *g, const struct operation *op
 	(void)c;
 	memory_release(m, &g->loading);
 	guest_volumes_found(m, g);
-	guest_happens(m, g, EV_RUNS, SAY("runs on ", model_node_name(m, op->node)), NULL);
+	guest_happens(m, g, EV_RUNS, NOTICE(GUEST_STARTED, model_node_name(m, op->node)), NULL);
 }
 
 /* The executor says so only when nothing of it is left. */
@@ -21,8 +21,7 @@ static void start_failed(struct model *m, struct guest *g, const struct operatio
 	if (!strcmp(c->detail, COMMAND_MEMORY_UNUSED))
 		g->saved = TAKE_PTR(g->loading);
 	install_start_failed(g);
-	guest_process_gone(
-		m, g, SAY("the start on ", model_node_name(m, op->node), " failed: ", c->text));
+	guest_process_gone(m, g, NOTICE(GUEST_START_FAILED, model_node_name(m, op->node), c->text));
 }
 
 static void stopped(struct model *m, struct guest *g, const struct operation *op,
@@ -30,15 +29,14 @@ static void stopped(struct model *m, struct guest *g, const struct operation *op
 {
 	const char *how = m->level >= 5 ? c->detail : "";
 
-	guest_process_gone(m, g, SAY("its process on ", model_node_name(m, op->node), " is gone", *how ? ": " : "", how));
+	guest_process_gone(m, g, NOTICE(GUEST_STOPPED, model_node_name(m, op->node), how));
 }
 
 static void not_stopped(struct model *m, struct guest *g, const struct operation *op,
 			const struct command *c)
 {
 	operation_end(m, g);
-	guest_note(m, g,
-		   SAY("could not be stopped on ", model_node_name(m, op->node), ": ", c->text));
+	guest_note(m, g, NOTICE(GUEST_STOP_FAILED, model_node_name(m, op->node), c->text));
 }
 
 static void paused(struct model *m, struct guest *g, const struct operation *op,
@@ -46,14 +44,14 @@ static void paused(struct model *m, struct guest *g, const struct operation *op,
 {
 	(void)op;
 	(void)c;
-	guest_happens(m, g, EV_PAUSES, "by a person", NULL);
+	guest_happens(m, g, EV_PAUSES, NOTICE(GUEST_PAUSED), NULL);
 }
 
 static void resumed(struct model *m, struct guest *g, const struct operation *op,
 		    const struct command *c)
 {
 	(void)c;
-	guest_happens(m, g, EV_RUNS, SAY("goes on at ", model_node_name(m, op->node)), NULL);
+	guest_happens(m, g, EV_RUNS, NOTICE(GUEST_RESUMED, model_node_name(m, op->node)), NULL);
 }
 
 /* The state of its process, as far as its owner told. */
@@ -69,7 +67,7 @@ static void not_paused(struct model *m, struct guest *g, const struct operation 
 	operation_end(m, g);
 	if (g->desired == DESIRED_PAUSED && op->kind == OP_PAUSE)
 		g->desired = DESIRED_RUNNING;
-	guest_note(m, g, SAY("could not be paused: ", c->text));
+	guest_note(m, g, NOTICE(GUEST_PAUSE_FAILED, c->text));
 }
 
 static void not_resumed(struct model *m, struct guest *g, const struct operation *op,
@@ -78,7 +76,7 @@ static void not_resumed(struct model *m, struct guest *g, const struct operation
 	(void)op;
 	operation_end(m, g);
 	g->resume_retry_us = m->time_us + ha_conf_default.resume_retry_us;
-	guest_note(m, g, SAY("could not be resumed: ", c->text));
+	guest_note(m, g, NOTICE(GUEST_RESUME_FAILED, c->text));
 }
 
 /*
@@ -148,7 +146,7 @@ int apply_operation_drop(struct model *m, const struct command *c, struct err *r
 	if (!op)
 		return -ESTALE;
 	if (op->kind == OP_FENCE) {
-		fence_dropped(m, op, c->reason);
+		fence_dropped(m, op, notice_load(c->reason));
 	} else if (outcomes[op->kind].may_drop) {
 		STRCPY(failed.text, c->reason);
 		guest_done(m, op, &failed);
@@ -160,15 +158,15 @@ int apply_operation_drop(struct model *m, const struct command *c, struct err *r
 	return 0;
 }
 
-/* What people read of an end, and what the guest's definition says about it. */
+/* The event of an end, and what the guest's definition says about it. */
 static const struct {
-	const char *text;
+	enum event_kind event;
 	size_t after; /* offset in struct guest */
 } ends[END_CAUSE_MAX] = {
-	[END_POWEROFF] = { "powered itself off", offsetof(struct guest, on_poweroff) },
-	[END_REBOOT] = { "rebooted", offsetof(struct guest, on_reboot) },
-	[END_CRASH] = { "crashed", offsetof(struct guest, on_crash) },
-	[END_NODE_DOWN] = { "was asked to power off, since its node was shut down,", 0 },
+	[END_POWEROFF] = { EVENT_GUEST_POWERED_OFF, offsetof(struct guest, on_poweroff) },
+	[END_REBOOT] = { EVENT_GUEST_REBOOTED, offsetof(struct guest, on_reboot) },
+	[END_CRASH] = { EVENT_GUEST_CRASHED, offsetof(struct guest, on_crash) },
+	[END_NODE_DOWN] = { EVENT_GUEST_STOPPED_WITH_NODE, 0 },
 };
 
 static enum after after_end(const struct guest *g, enum end_cause cause)
@@ -179,19 +177,18 @@ static enum after after_end(const struct guest *g, enum end_cause cause)
 /* While it is being stopped, or after the wish to stop it, an end is just that. */
 static void ended(struct model *m, struct guest *g, const struct command *c)
 {
-	struct line why = line_join((const char *const[]){ ends[c->cause].text, " on ",
-							   model_node_name(m, g->owner.node),
-							   c->text[0] ? ": " : "", c->text, NULL });
+	struct notice why =
+		NOTICE_OF(ends[c->cause].event, model_node_name(m, g->owner.node), c->text);
 
 	if (c->cause == END_CRASH && g->desired != DESIRED_STOPPED)
-		alert_raise(m, ALERT_GUEST_CRASHED, g->name, why.text);
+		alert_raise_notice(m, ALERT_GUEST_CRASHED, g->name, why);
 	if (g->state != GUEST_STOPPING && g->desired != DESIRED_STOPPED && c->cause != END_NODE_DOWN && !install_ended(m, g, c->cause)) {
 		if (after_end(g, c->cause) == AFTER_STOP)
 			g->desired = DESIRED_STOPPED;
 		else
 			guest_failure(m, g, g->owner.node, false);
 	}
-	guest_process_gone(m, g, why.text);
+	guest_process_gone(m, g, why);
 }
 
 int apply_report_ended(struct model *m, const struct command *c, struct err *ret_err)
@@ -208,8 +205,7 @@ int apply_report_ended(struct model *m, const struct command *c, struct err *ret
 	if (g->move.phase == MOVE_ACTIVATING)
 		move_activate_failed(m, g, NULL, c);
 	else if (g->state == GUEST_MIGRATING && g->move.phase == MOVE_SENDING && g->move.sent)
-		guest_note(m, g, SAY("its process on ", model_node_name(m, g->owner.node),
-				     " has ended, all sent: the target goes on with it"));
+		guest_note(m, g, NOTICE(MIGRATION_SOURCE_ENDED, model_node_name(m, g->owner.node)));
 	else
 		ended(m, g, c);
 	return 0;
@@ -231,7 +227,7 @@ int apply_report_ready(struct model *m, const struct command *c, struct err *ret
 	if (g->ready == c->ok)
 		return 0;
 	g->ready = c->ok;
-	guest_note(m, g, c->ok ? "says that it is ready" : "says no more that it is ready");
+	guest_note(m, g, c->ok ? NOTICE(GUEST_READY) : NOTICE(GUEST_NOT_READY));
 	return 0;
 }
 
@@ -243,17 +239,20 @@ int apply_report_hung(struct model *m, const struct command *c, struct err *ret_
 		return -ENOENT;
 	if (!g->owner.node || g->owner.epoch != c->epoch)
 		return err_set(ret_err, -ESTALE, "guest %s: that was about another process", g->name);
-	guest_note(m, g, SAY("seems to hang, and is left running: ", c->text));
-	alert_raise(m, ALERT_GUEST_HUNG, g->name, guest_last_reason(g));
+	guest_note(m, g, NOTICE(GUEST_HUNG, c->text));
+	alert_raise_notice(m, ALERT_GUEST_HUNG, g->name, NOTICE(GUEST_HUNG, c->text));
 	return 0;
 }
 
 int apply_report_state(struct model *m, const struct command *c, struct err *ret_err)
 {
-	static const enum guest_event events[GUEST_STATE_MAX] = {
-		[GUEST_RUNNING] = EV_RUNS,
-		[GUEST_PAUSED] = EV_PAUSES,
-		[GUEST_IO_ERROR] = EV_IO_ERROR,
+	static const struct {
+		enum guest_event happens;
+		enum event_kind kind;
+	} events[GUEST_STATE_MAX] = {
+		[GUEST_RUNNING] = { EV_RUNS, EVENT_GUEST_RESUMED_ITSELF },
+		[GUEST_PAUSED] = { EV_PAUSES, EVENT_GUEST_PAUSED_ITSELF },
+		[GUEST_IO_ERROR] = { EV_IO_ERROR, EVENT_GUEST_IO_ERROR },
 	};
 	struct guest *g = apply_find_guest(m, c->name, ret_err);
 	enum guest_state now;
@@ -269,8 +268,8 @@ int apply_report_state(struct model *m, const struct command *c, struct err *ret
 			       guest_state_text(c->state));
 	if (c->state == now)
 		return 0;
-	return guest_happens(m, g, events[c->state],
-			     SAY("by itself, on ", model_node_name(m, g->owner.node),
-				 c->text[0] ? ": " : "", c->text),
-			     ret_err);
+	return guest_happens(
+		m, g, events[c->state].happens,
+		NOTICE_OF(events[c->state].kind, model_node_name(m, g->owner.node), c->text),
+		ret_err);
 }

@@ -27,11 +27,6 @@ int repository_check_writable(const struct repository *r, struct err *ret_err)
 		       "repository %s is read-only in this cluster; see domus-backup(7)", r->name);
 }
 
-static void tell(struct model *m, const struct command *c, const char *text)
-{
-	event_add(m, c->name, apply_wanted(c, SAY("repository ", c->name, " ", text)).text);
-}
-
 static void set_presence(const struct model *m, struct repository *r, uint32_t node,
 			 enum presence presence)
 {
@@ -82,7 +77,7 @@ int apply_repository_set(struct model *m, const struct command *c, struct err *r
 	r->read_only = c->ok;
 	r->revision = m->index;
 	set_presence(m, r, c->node, PRESENCE_PRESENT);
-	tell(m, c, SAY("is in ", r->path, r->read_only ? ", read-only" : ""));
+	event_add(m, c->name, NOTICE(REPOSITORY_SET, c->name, r->path, FLAG_IF(r->read_only)));
 	return 0;
 }
 
@@ -103,7 +98,7 @@ int apply_repository_delete(struct model *m, const struct command *c, struct err
 			vec_remove(&m->repository_tasks, i);
 	vec_free(&r->sights);
 	vec_remove(&m->repositories, (size_t)(r - m->repositories.v));
-	tell(m, c, "is deleted; its backups stay");
+	event_add(m, c->name, NOTICE(REPOSITORY_DELETED, c->name));
 	return 0;
 }
 
@@ -124,7 +119,7 @@ int apply_repository_key(struct model *m, const struct command *c, struct err *r
 	STRCPY(r->salt, c->params.v->key);
 	STRCPY(r->key, c->params.v->value);
 	r->stored.digest[0] = '\0';
-	tell(m, c, "has a new passphrase");
+	event_add(m, c->name, NOTICE(REPOSITORY_KEY_SET, c->name));
 	return 0;
 }
 
@@ -136,7 +131,7 @@ int apply_repository_adopt(struct model *m, const struct command *c, struct err 
 	if (rc < 0)
 		return rc;
 	r->adopted_us = m->time_us;
-	tell(m, c, "has only backups of this cluster now; the others are adopted");
+	event_add(m, c->name, NOTICE(REPOSITORY_ADOPTED, c->name));
 	return 0;
 }
 
@@ -150,10 +145,11 @@ int apply_repository_seen(struct model *m, const struct command *c, struct err *
 	before = repository_presence(r, c->node);
 	set_presence(m, r, c->node, now);
 	if (now != before && (now != PRESENCE_PRESENT || before != PRESENCE_UNKNOWN))
-		event_add(m, r->name,
-			  SAY("repository is ", now == PRESENCE_PRESENT ? "back" : "missing",
-			      " on ", model_node_name(m, c->node), c->text[0] ? ": " : "",
-			      c->text));
+		event_add(
+			m, r->name,
+			now == PRESENCE_PRESENT
+				? NOTICE(REPOSITORY_BACK, model_node_name(m, c->node))
+				: NOTICE(REPOSITORY_MISSING, model_node_name(m, c->node), c->text));
 	return 0;
 }
 
@@ -164,7 +160,7 @@ int apply_repository_stored(struct model *m, const struct command *c, struct err
 	if (!r || r->revision != c->epoch)
 		return err_set(ret_err, -ESTALE, "repository %s has changed", c->name);
 	if (c->text[0] && strcmp(r->stored.problem, SAY(c->text)) != 0)
-		event_add(m, r->name, SAY("the configuration is not stored completely: ", c->text));
+		event_add(m, r->name, NOTICE(REPOSITORY_STORE_FAILED, c->text));
 	STRCPY(r->stored.digest, c->detail);
 	STRCPY(r->stored.problem, SAY(c->text));
 	if (c->ok)
@@ -228,6 +224,11 @@ int apply_repository_task(struct model *m, const struct command *c, struct err *
 	if (job)
 		job->verify_us =
 			job->verify_days ? m->time_us + job->verify_days * BACKUP_DAY_US : 0;
+	if (job)
+		event_assume_actor(m, ACTOR_BACKUP_JOB, job->name);
+	event_add(m, r->name,
+		  NOTICE(REPOSITORY_TASK_STARTED, repository_action_text(t.action), t.guest,
+			 t.backup, n->name));
 	return 0;
 }
 
@@ -264,6 +265,7 @@ int apply_report_repository(struct model *m, const struct command *c, struct err
 		  c->name[0] ? c->name
 		  : t        ? t->repository
 			     : m->cluster,
-		  SAY(c->text, " (", t ? t->by : c->reason, ")"));
+		  c->ok ? NOTICE(REPOSITORY_TASK_DONE, c->text)
+			: NOTICE(REPOSITORY_TASK_FAILED, c->text, FLAG_IF(c->damaged)));
 	return 0;
 }

@@ -132,13 +132,10 @@ static void swap_names(struct model *m, const struct swap *s)
 
 	STRCPY(name, s->old->name);
 	if (s->kept[0]) {
-		event_add(m, name,
-			  SAY("volume ", s->old->pool, "/", name,
-			      " is restored; the replaced data is kept as ", s->kept));
+		event_add(m, name, NOTICE(VOLUME_RESTORED, s->old->pool, name, s->kept));
 		move(m, s->old, s->kept);
 	} else {
-		volume_remove(m, s->old,
-			      " is restored; the replaced data stays on a node that is not online");
+		volume_remove(m, s->old, NOTICE(VOLUME_RESTORED_ELSEWHERE, s->old->pool, name));
 	}
 	move(m, s->restored, name);
 }
@@ -185,7 +182,7 @@ int apply_guest_restore(struct model *m, const struct command *c, struct err *re
 
 	if (rc == 0) {
 		g = model_guest(m, c->guest->name);
-		memory_drop(m, g, "the guest is restored");
+		memory_drop(m, g, NOTICE(CAUSE_GUEST_RESTORED));
 		vec_each(s, &all)
 			swap_names(m, s);
 		if (c->with_facts)
@@ -198,7 +195,7 @@ int apply_guest_restore(struct model *m, const struct command *c, struct err *re
 		if (g->recovery == RECOVERY_PENDING && c->with_facts)
 			restore_set_recovery(g, RECOVERY_NONE);
 		backup_jobs_follow(m, g);
-		guest_note(m, g, apply_wanted(c, SAY("restored from backup ", c->detail)).text);
+		guest_note(m, g, NOTICE(RESTORE_DONE, c->detail));
 	}
 	vec_free(&all);
 	return rc;
@@ -214,9 +211,11 @@ int apply_guest_recovery(struct model *m, const struct command *c, struct err *r
 	if (state == RECOVERY_STATE_INVALID)
 		return err_set(ret_err, -EINVAL, "the state is none, drill, pending or done");
 	if (state == RECOVERY_PENDING && g->recovery != state)
-		guest_note(m, g, apply_wanted(c, "waits for its restore").text);
+		guest_note(m, g, NOTICE(RESTORE_AWAITED));
 	else if (g->recovery == RECOVERY_PENDING && state != RECOVERY_PENDING)
-		guest_note(m, g, apply_wanted(c, "waits for no restore any more").text);
+		guest_note(m, g, NOTICE(RESTORE_NO_LONGER_AWAITED));
+	else if (g->recovery != state)
+		event_add(m, g->name, NOTICE(RESTORE_STATE_SET, c->detail));
 	restore_set_recovery(g, state);
 	return 0;
 }
@@ -243,7 +242,7 @@ void restore_renamed(struct model *m, struct volume *v, const struct command *c)
 	v->reason[0] = '\0';
 	volume_rest(m, v);
 	if (c->foreign && !is_used)
-		volume_remove(m, v, " is dropped, since the pool has no data of it");
+		volume_remove(m, v, NOTICE(VOLUME_DROPPED, v->pool, v->name));
 	else if (c->foreign)
 		volume_lose(m, v, "its restored data is missing in the pool");
 }

@@ -13,8 +13,7 @@ int apply_node_ruled(struct model *m, const struct command *c, struct err *ret_e
 	n->revision = m->index;
 	if (c->ok)
 		apply_forget_move_failures(m, n);
-	if (node_online(n))
-		node_happens(m, n, node_event_here(n), c->reason);
+	node_settle(m, n, notice_load(c->reason));
 	return 0;
 }
 

@@ -69,6 +69,14 @@ static bool describe_volume(const struct model *m, const struct guest *g, struct
 	return false;
 }
 
+/* Why policy has the guest saved instead of stopped; NO_NOTICE for a user's request. */
+static struct notice rule_of(const struct model *m, const struct command *c)
+{
+	return m->level >= NOTICE_LEVEL && c->kind == CMD_GUEST_STOP
+		       ? notice_cause(notice_load(c->reason))
+		       : NO_NOTICE;
+}
+
 /* The volume is shared, since clones read it on several nodes at a time. */
 static int begin(struct model *m, struct guest *g, const struct command *c, struct err *ret_err)
 {
@@ -78,7 +86,7 @@ static int begin(struct model *m, struct guest *g, const struct command *c, stru
 	if (why || !describe_volume(m, g, &like))
 		return err_set(ret_err, -EBUSY, "%s cannot be saved: %s", g->name,
 			       why ?: "it has no folder and no volume group for that");
-	volume_create_later(m, &like, like.name, SAY("for the memory of ", g->name));
+	volume_create_later(m, &like, like.name, NOTICE(CAUSE_FOR_MEMORY, g->name));
 	v = model_volume(m, like.pool, like.name);
 	v->shared = m->index;
 	g->saving = memory_new(m, v, g, g->layout);
@@ -87,7 +95,9 @@ static int begin(struct model *m, struct guest *g, const struct command *c, stru
 	g->saving->ruled = c->kind == CMD_GUEST_STOP;
 	g->save_failed[0] = '\0';
 	operation_order(m, g, OP_SAVE, &g->owner);
-	guest_note(m, g, apply_wanted(c, "its memory is to be saved").text);
+	guest_note(
+		m, g,
+		apply_wanted(m, c, notice_because(NOTICE(MEMORY_SAVE_REQUESTED), rule_of(m, c))));
 	return 0;
 }
 
@@ -106,7 +116,7 @@ bool save_for_shutdown(struct model *m, struct guest *g, const struct command *c
 		return false;
 	if (begin(m, g, c, &err) == 0)
 		return true;
-	guest_note(m, g, err.text);
+	guest_note(m, g, NOTICE(MEMORY_SAVE_REFUSED, err.text));
 	return false;
 }
 
@@ -135,10 +145,13 @@ static void fail(struct model *m, struct guest *g, const char *why)
 		order_disks(m, g, CMD_SNAPSHOT_DELETE, NULL);
 	memory_release(m, &g->saving);
 	STRCPY(g->save_failed, SAY(why));
-	guest_note(m, g, SAY("could not be saved: ", why));
+	guest_note(m, g, NOTICE(MEMORY_SAVE_FAILED, why));
 	if (stops) {
 		operation_order(m, g, OP_STOP, &g->owner);
-		guest_happens(m, g, EV_STOP_ORDERED, "its node is shut down all the same", NULL);
+		guest_happens(
+			m, g, EV_STOP_ORDERED,
+			notice_because(NOTICE(GUEST_STOPPING), NOTICE(CAUSE_SHUTDOWN_UNSAVED)),
+			NULL);
 	}
 }
 
@@ -170,7 +183,7 @@ static void keep_with_snapshot(struct model *m, struct guest *g)
 		return;
 	}
 	operation_end(m, g);
-	guest_note(m, g, SAY("snapshot ", g->saving->snapshot, " has its memory"));
+	guest_note(m, g, NOTICE(MEMORY_SAVED_IN_SNAPSHOT, g->saving->snapshot));
 	vec_push(&g->memories, *g->saving);
 	mem_freep(&g->saving);
 }
@@ -190,6 +203,6 @@ void save_done(struct model *m, struct guest *g, const struct operation *op,
 		if (!g->saved->ruled)
 			g->desired = DESIRED_STOPPED;
 		operation_order(m, g, OP_KILL, &g->owner);
-		guest_happens(m, g, EV_STOP_ORDERED, "its memory is saved", NULL);
+		guest_happens(m, g, EV_STOP_ORDERED, NOTICE(MEMORY_SAVED), NULL);
 	}
 }

@@ -105,13 +105,11 @@ static void note_sight(struct model *m, const struct pool *p, const struct node 
 	vec_each(s, &p->sights)
 		elsewhere |= s->site != 0;
 	if (!site)
-		event_add(m, p->name,
-			  SAY("pool is not on ", n->name, ": ", p->path, " is missing there"));
+		event_add(m, p->name, NOTICE(POOL_MISSING, n->name, p->path));
 	else if (elsewhere && !sites_count(m, p, site))
-		event_add(m, p->name,
-			  SAY("pool is not shared: ", n->name, " has its own ", p->path));
+		event_add(m, p->name, NOTICE(POOL_NOT_SHARED, n->name, p->path));
 	else if (!first)
-		event_add(m, p->name, SAY("pool is on ", n->name, " now"));
+		event_add(m, p->name, NOTICE(POOL_FOUND, n->name));
 }
 
 int apply_pool_seen(struct model *m, const struct command *c, struct err *ret_err)

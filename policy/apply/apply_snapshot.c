@@ -170,10 +170,10 @@ static int revert(struct model *m, struct guest *g, const struct command *c, vol
 	rc = rc ?: change_volumes(m, all, &of_volumes, ret_err);
 	if (rc < 0)
 		return rc;
-	memory_drop(m, g, "the guest is reverted");
+	memory_drop(m, g, NOTICE(CAUSE_GUEST_REVERTED));
 	if (s)
 		definition_replace(m, g, c->guest);
-	guest_note(m, g, apply_wanted(c, SAY("is reverted to snapshot ", c->detail)).text);
+	guest_note(m, g, NOTICE(GUEST_REVERTED, c->detail));
 	memory_reverted(m, g, c->detail);
 	return 0;
 }

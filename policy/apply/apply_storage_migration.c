@@ -55,7 +55,7 @@ void carry_hand_over(struct model *m, const struct guest *g)
 		v->revision = m->index;
 		lookup_add_volume(m, v);
 		event_add(m, v->name,
-			  SAY("volume ", v->pool, "/", v->name, " lies on ",
-			      model_node_name(m, g->move.target.node), " now"));
+			  NOTICE(VOLUME_MOVED, v->pool, v->name,
+				 model_node_name(m, g->move.target.node)));
 	}
 }

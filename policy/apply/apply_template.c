@@ -37,9 +37,9 @@ static struct template_version *find_version(const struct guest_template *t, uin
 	return NULL;
 }
 
-static void tell(struct model *m, const struct command *c, const char *text)
+static void tell(struct model *m, const struct command *c, struct notice what)
 {
-	event_add(m, c->name, apply_wanted(c, SAY("template ", c->name, " ", text)).text);
+	event_add(m, c->name, apply_wanted(m, c, what));
 }
 
 /* Instances copy a volume that is not shared, so nothing may write it from now on. */
@@ -116,7 +116,7 @@ int apply_template_add(struct model *m, const struct command *c, struct err *ret
 	STRCPY(version->definition->name, c->guest->name);
 	definition_take(version->definition, c->guest);
 	hold_volumes(m, version, true);
-	tell(m, c, SAY("has the new version ", NUM(t->last)));
+	tell(m, c, NOTICE(TEMPLATE_VERSION_ADDED, c->name, NUM(t->last)));
 	return 0;
 }
 
@@ -128,7 +128,7 @@ int apply_template_use(struct model *m, const struct command *c, struct err *ret
 	if (!version)
 		return -ENOENT;
 	t->current = version->number;
-	tell(m, c, SAY("gives version ", NUM(t->current), " to new instances"));
+	tell(m, c, NOTICE(TEMPLATE_VERSION_SELECTED, c->name, NUM(t->current)));
 	return 0;
 }
 
@@ -192,7 +192,8 @@ int apply_template_delete(struct model *m, const struct command *c, struct err *
 		vec_remove(&t->versions, i);
 	}
 	tell(m, c,
-	     t->versions.n ? SAY("has no version ", NUM(c->size), " any more") : "is deleted");
+	     t->versions.n ? NOTICE(TEMPLATE_VERSION_DELETED, c->name, NUM(c->size))
+			   : NOTICE(TEMPLATE_DELETED, c->name));
 	if (!t->versions.n) {
 		vec_free(&t->versions);
 		vec_remove(&m->templates, (size_t)(t - m->templates.v));

@@ -13,9 +13,7 @@ int apply_timing_set(struct model *m, const struct command *c, struct err *ret_e
 		return ret_err->code;
 	if (c->timing.profile != m->timing.profile)
 		event_add(m, m->cluster,
-			  apply_wanted(
-				  c, SAY("timing profile set to ", profile_text(c->timing.profile)))
-				  .text);
+			  NOTICE(CLUSTER_TIMING_SET, profile_text(c->timing.profile)));
 	m->timing.profile = c->timing.profile;
 	m->timing.index = m->index;
 	return 0;

@@ -14,6 +14,19 @@ static void set_step(struct model *m, struct update_host *h, enum host_step step
 	m->update.why[0] = '\0';
 }
 
+static struct notice outcome(const struct update *u)
+{
+	static const enum event_kind kinds[UPDATE_STATE_MAX] = {
+		[UPDATE_STOPPED] = EVENT_UPDATE_STOPPED,
+		[UPDATE_REFUSED] = EVENT_UPDATE_REFUSED,
+		[UPDATE_CANCELLED] = EVENT_UPDATE_CANCELLED,
+	};
+
+	if (u->wish.dry_run)
+		return NOTICE(UPDATE_DRY_RUN_ENDED, u->why);
+	return u->state == UPDATE_DONE ? NOTICE(UPDATE_DONE) : NOTICE_OF(kinds[u->state], u->why);
+}
+
 static void end(struct model *m, enum update_state state, const char *why)
 {
 	struct update *u = &m->update;
@@ -21,10 +34,8 @@ static void end(struct model *m, enum update_state state, const char *why)
 	u->state = state;
 	u->revision = m->index;
 	STRCPY(u->why, why);
-	if (u->wish.dry_run)
-		return;
-	event_add(m, m->cluster, update_words(m).text);
-	if (state == UPDATE_STOPPED || state == UPDATE_REFUSED)
+	event_add(m, m->cluster, outcome(u));
+	if (!u->wish.dry_run && (state == UPDATE_STOPPED || state == UPDATE_REFUSED))
 		alert_raise(m, ALERT_UPDATE_STOPPED, m->cluster, update_words(m).text);
 }
 
@@ -78,7 +89,7 @@ static void resume(struct model *m, const struct command *c)
 			set_step(m, &u->hosts.v[i], HOST_LOOKING);
 	u->state = UPDATE_RUNNING;
 	u->cancels = false;
-	event_add(m, m->cluster, apply_wanted(c, "the update goes on").text);
+	event_add(m, m->cluster, apply_wanted(m, c, NOTICE(UPDATE_RESUMED)));
 }
 
 void update_forget(struct model *m)
@@ -104,8 +115,9 @@ static void begin(struct model *m, const struct command *c)
 		set_step(m, &h, HOST_LOOKING);
 		vec_push(&u->hosts, h);
 	}
-	if (!u->wish.dry_run)
-		event_add(m, m->cluster, apply_wanted(c, "an update begins").text);
+	event_add(m, m->cluster,
+		  u->wish.dry_run ? NOTICE(UPDATE_DRY_RUN_STARTED)
+				  : apply_wanted(m, c, NOTICE(UPDATE_STARTED)));
 }
 
 int apply_update_begin(struct model *m, const struct command *c, struct err *ret_err)
@@ -129,6 +141,7 @@ static void set_drained(struct model *m, struct update_host *h, bool drained)
 	const struct command c = { .node = h->node, .reason = "ordered by the update" };
 	struct err err;
 
+	event_assume_actor(m, ACTOR_UPDATE, "");
 	h->drained =
 		(drained ? apply_node_drain : apply_node_activate)(m, &c, &err) == 0 && drained;
 }
@@ -205,7 +218,7 @@ int apply_update_step(struct model *m, const struct command *c, struct err *ret_
 	h->changed |= c->step == HOST_INSTALLING || c->step == HOST_REBOOTING;
 	u->touched |= c->step != HOST_DONE;
 	if (c->step != HOST_WAITING)
-		event_add(m, n->name, c->reason);
+		event_add(m, n->name, notice_load(c->reason));
 	if (c->step == HOST_EMPTYING)
 		begin_emptying(m, h, n);
 	else if (c->step == HOST_FILLING)
@@ -273,7 +286,7 @@ int apply_update_cancel(struct model *m, const struct command *c, struct err *re
 
 	if (!update_stands(u))
 		return err_set(ret_err, -EINVAL, "no update is under way");
-	event_add(m, m->cluster, apply_wanted(c, "the update is to end").text);
+	event_add(m, m->cluster, apply_wanted(m, c, NOTICE(UPDATE_CANCEL_REQUESTED)));
 	if (u->state == UPDATE_RUNNING && h && h->changed && !u->cancels)
 		u->cancels = true;
 	else

@@ -10,18 +10,30 @@
 
 /* The one setter. */
 static void volume_set_state(struct model *m, struct volume *v, enum volume_state next,
-			     const char *why)
+			     struct notice cause)
 {
+	static const enum event_kind kinds[VOLUME_STATE_MAX] = {
+		[VOLUME_CREATING] = EVENT_VOLUME_CREATING,
+		[VOLUME_READY] = EVENT_VOLUME_READY,
+		[VOLUME_DELETING] = EVENT_VOLUME_DELETING,
+		[VOLUME_FAILED] = EVENT_VOLUME_FAILED,
+	};
+
 	v->was_failed = v->state == VOLUME_FAILED;
 	if (v->state == VOLUME_CREATING && m->level >= 5)
 		v->unmade = next == VOLUME_FAILED || next == VOLUME_DELETING;
 	v->state = next;
 	lookup_update_volume(m, v);
 	v->revision = m->index;
-	STRCPY(v->reason, next == VOLUME_FAILED ? why : "");
-	event_add(m, v->name,
-		  SAY("volume ", v->pool, "/", v->name, " ", volume_state_text(next),
-		      *why ? ": " : "", why));
+	if (next != VOLUME_FAILED)
+		v->reason[0] = '\0';
+	event_add(m, v->name, notice_because(NOTICE_OF(kinds[next], v->pool, v->name), cause));
+}
+
+static void volume_fail(struct model *m, struct volume *v, const char *why)
+{
+	STRCPY(v->reason, why);
+	volume_set_state(m, v, VOLUME_FAILED, NOTICE(CAUSE_ERROR, why));
 }
 
 bool volume_life_takes(const struct model *m, uint32_t node, const struct id *incarnation)
@@ -129,7 +141,7 @@ int apply_pool_define(struct model *m, const struct command *c, struct err *ret_
 	copies_define_pool(p, c);
 	p->revision = m->index;
 	map_put(m->pools, p->name, p);
-	event_add(m, p->name, apply_signed(m, c, SAY("pool defined: ", p->backend, " on ", p->path)).text);
+	event_add(m, p->name, apply_signed(m, c, NOTICE(POOL_CREATED, p->backend, p->path)));
 	return 0;
 }
 
@@ -179,7 +191,7 @@ int apply_pool_delete(struct model *m, const struct command *c, struct err *ret_
 	if (p->lock.holder.node)
 		return err_set(ret_err, -EBUSY, "pool %s: %s is still changing it: try again", c->name,
 			       model_node_name(m, p->lock.holder.node));
-	event_add(m, c->name, apply_wanted(c, "pool deleted").text);
+	event_add(m, c->name, apply_wanted(m, c, NOTICE(POOL_DELETED)));
 	map_remove(m->pools, c->name);
 	return 0;
 }
@@ -209,7 +221,7 @@ static int create_again(struct model *m, struct volume *v, const struct command 
 	why = why_not_again(m, v);
 	if (why) {
 		volume_rest(m, v);
-		volume_set_state(m, v, VOLUME_FAILED, why);
+		volume_fail(m, v, why);
 		return 0;
 	}
 	v->again = true;
@@ -293,14 +305,15 @@ static struct volume *volume_of(struct model *m, const struct command *c, uint64
 	return v;
 }
 
-static void volume_add(struct model *m, struct volume *v, enum volume_state state, const char *why)
+static void volume_add(struct model *m, struct volume *v, enum volume_state state,
+		       struct notice cause)
 {
 	char key[VOLUME_KEY_SIZE];
 
 	volume_key(v->pool, v->name, key);
 	map_put(m->volumes, key, v);
 	lookup_add_volume(m, v);
-	volume_set_state(m, v, state, why);
+	volume_set_state(m, v, state, cause);
 }
 
 /* Takes over @task, which may be NULL. */
@@ -320,11 +333,12 @@ static int volume_new(struct model *m, const struct command *c, uint64_t size, s
 		volume_free(v);
 		return rc;
 	}
-	volume_add(m, v, VOLUME_CREATING, apply_signed(m, c, "").text);
+	volume_add(m, v, VOLUME_CREATING, apply_signed(m, c, NO_NOTICE));
 	return 0;
 }
 
-void volume_create_later(struct model *m, const struct volume *like, const char *name, const char *why)
+void volume_create_later(struct model *m, const struct volume *like, const char *name,
+			 struct notice cause)
 {
 	struct volume *v = mem_new(struct volume);
 
@@ -336,7 +350,7 @@ void volume_create_later(struct model *m, const struct volume *like, const char 
 	v->site = like->site;
 	v->task = mem_new(struct volume_task);	/* guests wait for a volume with a task */
 	v->task->kind = OP_VOLUME_CREATE;
-	volume_add(m, v, VOLUME_CREATING, why);
+	volume_add(m, v, VOLUME_CREATING, cause);
 }
 
 int apply_volume_create(struct model *m, const struct command *c, struct err *ret_err)
@@ -411,7 +425,7 @@ int apply_volume_adopt(struct model *m, const struct command *c, struct err *ret
 		volume_free(v);
 		return rc;
 	}
-	volume_add(m, v, VOLUME_READY, apply_signed(m, c, "it was there already").text);
+	volume_add(m, v, VOLUME_READY, apply_signed(m, c, NOTICE(CAUSE_ADOPTED)));
 	return 0;
 }
 
@@ -483,14 +497,14 @@ static int check_free(const struct model *m, const struct volume *v, struct err 
 void volume_lose(struct model *m, struct volume *v, const char *why)
 {
 	v->foreign = true;
-	volume_set_state(m, v, VOLUME_FAILED, why);
+	volume_fail(m, v, why);
 }
 
-void volume_remove(struct model *m, const struct volume *v, const char *how)
+void volume_remove(struct model *m, const struct volume *v, struct notice what)
 {
 	char key[VOLUME_KEY_SIZE];
 
-	event_add(m, v->name, SAY("volume ", v->pool, "/", v->name, how));
+	event_add(m, v->name, what);
 	volume_key(v->pool, v->name, key);
 	lookup_remove_volume(m, v);
 	map_remove(m->volumes, key);
@@ -506,7 +520,7 @@ int apply_volume_forget(struct model *m, const struct command *c, struct err *re
 	if (rc == 0 && (v->state != VOLUME_FAILED || v->operation))
 		rc = volume_check_idle(v, ret_err);
 	if (rc == 0)
-		volume_remove(m, v, apply_signed(m, c, " forgotten; what lies there is kept").text);
+		volume_remove(m, v, apply_signed(m, c, NOTICE(VOLUME_FORGOTTEN, v->pool, v->name)));
 	return rc;
 }
 
@@ -519,21 +533,21 @@ static void order_delete(struct model *m, struct volume *v, const struct command
 	if (c->wipe)
 		v->task->wipe = c->wipe;
 	if (v->state != VOLUME_DELETING)
-		volume_set_state(m, v, VOLUME_DELETING, apply_signed(m, c, "").text);
+		volume_set_state(m, v, VOLUME_DELETING, apply_signed(m, c, NO_NOTICE));
 }
 
-void volume_delete_later(struct model *m, struct volume *v, const char *why)
+void volume_delete_later(struct model *m, struct volume *v, struct notice cause)
 {
 	if (check_free(m, v, NULL) < 0 || volume_check_idle(v, NULL) < 0)
 		return;
-	volume_set_state(m, v, VOLUME_DELETING, why);
+	volume_set_state(m, v, VOLUME_DELETING, cause);
 	order_delete(m, v, &(struct command){ .wipe = WIPE_ZEROS });
 }
 
 void volume_delete_unheld(struct model *m, struct volume *v)
 {
 	if (v->memory && !v->holders && v->state != VOLUME_CREATING)
-		volume_set_state(m, v, VOLUME_DELETING, "nobody needs this memory any more");
+		volume_set_state(m, v, VOLUME_DELETING, NOTICE(CAUSE_MEMORY_UNUSED));
 }
 
 int apply_volume_delete(struct model *m, const struct command *c, struct err *ret_err)
@@ -546,7 +560,8 @@ int apply_volume_delete(struct model *m, const struct command *c, struct err *re
 	if (rc < 0)
 		return rc;
 	if (v->state == VOLUME_FAILED && v->foreign) {
-		volume_remove(m, v, apply_signed(m, c, " deleted; what lies there under its name is not its own, and is kept").text);
+		volume_remove(m, v,
+			      apply_signed(m, c, NOTICE(VOLUME_RECORD_DELETED, v->pool, v->name)));
 		return 0;
 	}
 	if (v->state == VOLUME_CREATING)
@@ -590,7 +605,7 @@ static int cancel_creation(struct model *m, struct volume *v, struct err *ret_er
 	volume_rest(m, v);
 	volume_operation(m, v, OP_VOLUME_DELETE, &at);
 	v->base[0] = '\0';
-	volume_set_state(m, v, VOLUME_DELETING, "given up by a person");
+	volume_set_state(m, v, VOLUME_DELETING, NOTICE(CAUSE_CANCELLED));
 	return 0;
 }
 
@@ -599,7 +614,7 @@ static int cancel_export(struct model *m, struct volume *v)
 	operation_remove(m, v->operation);
 	volume_rest(m, v);
 	STRCPY(v->reason, "its export was given up by a person");
-	event_add(m, v->name, SAY("volume ", v->pool, "/", v->name, ": ", v->reason));
+	event_add(m, v->name, NOTICE(VOLUME_EXPORT_CANCELLED, v->pool, v->name));
 	return 0;
 }
 
@@ -610,6 +625,7 @@ static int cancel_export(struct model *m, struct volume *v)
 static int cancel_snapshot(struct model *m, const struct volume *v, struct err *ret_err)
 {
 	struct operation *op = model_operation(m, v->operation), was;
+	struct command failed = { .text = "cancelled" };
 	struct volume *const *at;
 	volume_list all;
 
@@ -617,7 +633,9 @@ static int cancel_snapshot(struct model *m, const struct volume *v, struct err *
 		return err_set(ret_err, -EBUSY, "volume %s/%s: its node has gone: try again", v->pool, v->name);
 	was = *op;
 	all = worked_at(m, was.id);
-	volume_done(m, op, &(struct command){ .text = "given up by a person" });
+	if (m->level < NOTICE_LEVEL)
+		STRCPY(failed.text, "given up by a person");
+	volume_done(m, op, &failed);
 	op = volume_operation(m, all.v[0], OP_SNAPSHOT_DELETE, &(struct owner){ was.node, was.incarnation, was.epoch });
 	STRCPY(op->guest, was.guest);
 	vec_each(at, &all) {
@@ -657,14 +675,17 @@ static void life_done(struct model *m, struct volume *v, const struct operation 
 	if (c->ok && !deleted)
 		volume_found_at(m, v, op->node);
 	if (!deleted) {
-		volume_set_state(m, v, c->ok ? VOLUME_READY : VOLUME_FAILED, c->ok ? "" : c->text);
-		if (!c->ok)
+		if (c->ok) {
+			volume_set_state(m, v, VOLUME_READY, NO_NOTICE);
+		} else {
+			volume_fail(m, v, c->text);
 			install_disk_failed(m, v);
+		}
 		if (op->kind == OP_VOLUME_CREATE)
 			volume_delete_unheld(m, v);
 		return;
 	}
-	volume_remove(m, v, " deleted");
+	volume_remove(m, v, NOTICE(VOLUME_DELETED, v->pool, v->name));
 }
 
 static bool is_target(const struct volume *v, const struct operation *op)
@@ -706,19 +727,23 @@ int apply_report_space(struct model *m, const struct command *c, struct err *ret
 {
 	struct pool *p = model_pool(m, c->name);
 	unsigned before, now;
+	bool is_full;
 
 	if (!p || !c->size || c->free > c->size)
 		return err_set(ret_err, -EINVAL, "pool %s: that cannot be its space", c->name);
 	before = mark_of(p->total, p->free);
 	now = mark_of(c->size, c->free);
-	if (space_is_full(c->size, c->free) && !space_is_full(p->total, p->free))
+	is_full = space_is_full(c->size, c->free) && !space_is_full(p->total, p->free);
+	if (is_full)
 		alert_raise(m, ALERT_POOL_FULL, p->name, SAY("the pool is full: ", NUM(c->free >> 20), " MiB are free"));
 	else if (now > before)
 		alert_raise(m, ALERT_POOL_FULL, p->name, SAY("the pool is more than ", NUM(now), " % full"));
 	p->total = c->size;
 	p->free = c->free;
 	if (now > before)
-		event_add(m, p->name, SAY("pool is more than ", NUM(now), " % full: ", NUM(c->free >> 20), " MiB are free"));
+		event_add(m, p->name, NOTICE(POOL_FILLING, NUM(now), NUM(c->free >> 20)));
+	if (is_full)
+		event_add(m, p->name, NOTICE(POOL_FULL, NUM(c->free >> 20)));
 	return 0;
 }
 

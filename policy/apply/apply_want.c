@@ -103,14 +103,15 @@ static bool is_wanted_so(const struct model *m, const struct guest *g, const str
 	return !is_down(g) || c->node == g->wanted_node;
 }
 
-/* "is to run on n2, ordered by root on n1" */
-static void note_wish(struct model *m, struct guest *g, const struct command *c, const char *what)
+/* The node that the request names, or "". */
+static const char *node_of(const struct model *m, const struct command *c)
 {
-	const char *to = c->kind == CMD_GUEST_MIGRATE ? " to " : " on ";
+	return c->node ? model_node_name(m, c->node) : "";
+}
 
-	guest_note(m, g,
-		   apply_wanted(c, c->node ? SAY(what, to, model_node_name(m, c->node)) : what)
-			   .text);
+static void note_wish(struct model *m, struct guest *g, const struct command *c, struct notice what)
+{
+	guest_note(m, g, apply_wanted(m, c, what));
 }
 
 int guest_check_start_on(const struct model *m, const struct guest *g, uint32_t node, struct err *ret_err)
@@ -144,7 +145,7 @@ static int want_running(struct model *m, struct guest *g, const struct command *
 		if (rc < 0)
 			return rc;
 		if (awaits_a_word(m, g))
-			guest_happens(m, g, EV_OVER, "tried anew", NULL);
+			guest_happens(m, g, EV_OVER, NOTICE(GUEST_RETRIED), NULL);
 		g->wanted_node = c->node;
 		vec_clear(&g->failures);
 		g->ran = false;
@@ -153,7 +154,9 @@ static int want_running(struct model *m, struct guest *g, const struct command *
 	g->resume_retry_us = 0;
 	g->desired = DESIRED_RUNNING;
 	g->stop_now = false;
-	note_wish(m, g, c, stands ? "is to go on" : c->ok ? "is to run, on reserved room too" : "is to run");
+	note_wish(m, g, c,
+		  stands ? NOTICE(GUEST_RESUME_REQUESTED, node_of(m, c))
+			 : NOTICE(GUEST_START_REQUESTED, node_of(m, c), FLAG_IF(c->ok)));
 	return 0;
 }
 
@@ -164,7 +167,7 @@ static int want_unrestored(struct model *m, struct guest *g, const struct comman
 
 	if (rc == 0 && c->ok) {
 		restore_set_recovery(g, RECOVERY_DONE);
-		guest_note(m, g, apply_wanted(c, "keeps its present disks, without a restore").text);
+		guest_note(m, g, NOTICE(RESTORE_SKIPPED));
 	}
 	return rc;
 }
@@ -174,9 +177,11 @@ static int want_after_drill(struct model *m, struct guest *g, const struct comma
 {
 	int rc = want_running(m, g, c, ret_err);
 
-	if (rc == 0)
-		restore_set_recovery(g, RECOVERY_NONE);
-	return rc;
+	if (rc < 0)
+		return rc;
+	restore_set_recovery(g, RECOVERY_NONE);
+	event_add(m, g->name, NOTICE(RESTORE_STATE_SET, recovery_state_text(RECOVERY_NONE)));
+	return 0;
 }
 
 static int want_stopped(struct model *m, struct guest *g, const struct command *c,
@@ -189,9 +194,9 @@ static int want_stopped(struct model *m, struct guest *g, const struct command *
 	g->stop_now = c->stop_now && !is_down(g);
 	g->wants_move = false;
 	g->wanted_node = 0;
-	note_wish(m, g, c, c->stop_now ? "is to stop at once" : "is to stop");
+	note_wish(m, g, c, NOTICE(GUEST_STOP_REQUESTED, node_of(m, c), FLAG_IF(c->stop_now)));
 	if (g->state == GUEST_HELD || g->state == GUEST_RECOVERING)
-		guest_happens(m, g, EV_OVER, "not wanted any more", NULL);
+		guest_happens(m, g, EV_OVER, NOTICE(GUEST_RECOVERY_CANCELLED), NULL);
 	return 0;
 }
 
@@ -206,7 +211,7 @@ static int want_paused(struct model *m, struct guest *g, const struct command *c
 			       guest_state_text(g->state));
 	g->desired = DESIRED_PAUSED;
 	g->wants_move = false;
-	note_wish(m, g, c, "is to pause");
+	note_wish(m, g, c, NOTICE(GUEST_PAUSE_REQUESTED, node_of(m, c)));
 	return 0;
 }
 
@@ -245,9 +250,9 @@ int apply_guest_clear(struct model *m, const struct command *c, struct err *ret_
 	g->move_failures = 0;
 	miss_forget(g, 0);
 	g->move_retry_us = 0;
-	guest_note(m, g, apply_wanted(c, "its failures are forgotten").text);
+	guest_note(m, g, apply_wanted(m, c, NOTICE(GUEST_FAILURES_CLEARED)));
 	if (g->state == GUEST_HELD)
-		guest_happens(m, g, EV_OVER, "tried anew", NULL);
+		guest_happens(m, g, EV_OVER, NOTICE(GUEST_RETRIED), NULL);
 	return 0;
 }
 
@@ -307,7 +312,8 @@ static int migrate_company(struct model *m, struct planner *p, const guest_compa
 			continue;
 		g->wants_move = true;
 		g->wanted_node = node;
-		note_wish(m, g, c, i ? SAY("is to migrate with ", first->name) : "is to migrate");
+		note_wish(m, g, c,
+			  NOTICE(MIGRATION_REQUESTED, node_of(m, c), i ? first->name : ""));
 	}
 	return 0;
 }
@@ -321,7 +327,7 @@ static int migrate_alone(struct model *m, struct planner *p, struct guest *g, co
 			       g->name, why);
 	g->wants_move = true;
 	g->wanted_node = c->node;
-	note_wish(m, g, c, "is to migrate");
+	note_wish(m, g, c, NOTICE(MIGRATION_REQUESTED, node_of(m, c), ""));
 	return 0;
 }
 

@@ -10,7 +10,6 @@
 int apply_watchdog_test(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct node *n = apply_find_node(m, c->node, ret_err);
-	struct line why = apply_wanted(c, "its watchdog is being tested");
 
 	if (!n)
 		return -ENOENT;
@@ -18,26 +17,23 @@ int apply_watchdog_test(struct model *m, const struct command *c, struct err *re
 		return ret_err->code;
 	n->watchdog.running = (struct watchdog_run){ .index = m->index, .time_us = m->time_us };
 	n->watchdog.aborted[0] = '\0';
-	if (n->state == NODE_MAINTENANCE)
-		node_note(m, n, why.text);
-	else
-		node_happens(m, n, node_event_here(n), why.text);
+	node_settle(m, n, NOTICE(WATCHDOG_TEST_STARTED));
 	return 0;
 }
 
-static void end_test(struct model *m, struct node *n, const char *text)
+static void end_test(struct model *m, struct node *n, struct notice result)
 {
 	n->watchdog.running = (struct watchdog_run){ 0 };
 	n->watchdog.gone = false;
-	node_note(m, n, text);
+	node_note(m, n, result);
 	if (node_online(n))
-		node_happens(m, n, node_event_here(n), "the test of its watchdog is over");
+		node_happens(m, n, node_event_here(n), NOTICE(WATCHDOG_TEST_ENDED));
 }
 
 static void abort_test(struct model *m, struct node *n, const char *why)
 {
 	STRCPY(n->watchdog.aborted, why);
-	end_test(m, n, SAY("the test of its watchdog has no result: ", why));
+	end_test(m, n, NOTICE(WATCHDOG_TEST_ABORTED, why));
 }
 
 static void fail_test(struct model *m, struct node *n)
@@ -45,8 +41,8 @@ static void fail_test(struct model *m, struct node *n)
 	n->watchdog.last = n->watchdog.running;
 	n->watchdog.failed = true;
 	end_test(m, n,
-		 SAY("its watchdog ", n->watchdog.last.watchdog, " did not reset the host within ",
-		     timing_seconds(n->watchdog.last.alive_ms).text));
+		 NOTICE(WATCHDOG_TEST_FAILED, n->watchdog.last.watchdog,
+			timing_seconds(n->watchdog.last.alive_ms).text));
 	if (n->terms.lease_ms)
 		guard_take_terms(m, n, &(struct guard_terms){ .text = WATCHDOG_FAILED_TEXT });
 }
@@ -119,7 +115,7 @@ void watchdog_node_rebooted(struct model *m, struct node *n)
 	w->last = w->running;
 	w->failed = false;
 	end_test(m, n,
-		 SAY("its watchdog ", w->last.watchdog, " reset the host after ",
-		     timing_seconds(watchdog_measured_ms(&w->last)).text, ", with a timeout of ",
-		     NUM(w->last.timeout_s), " s"));
+		 NOTICE(WATCHDOG_TEST_PASSED, w->last.watchdog,
+			timing_seconds(watchdog_measured_ms(&w->last)).text,
+			NUM(w->last.timeout_s)));
 }

@@ -19,18 +19,19 @@ static void add_all(offers *list, const offers *more)
 
 static void drop_lacking(struct model *m, struct guest *g, const struct node *n)
 {
-	_cleanup_(buf_free) struct buf text = { 0 };
+	_cleanup_(buf_free) struct buf flags = { 0 };
 	size_t before = g->dropped.n;
 	const struct offered *o;
+	struct notice what;
 
 	cpu_flags_lacking(m, g, n, &g->dropped);
 	if (g->dropped.n == before)
 		return;
-	buf_str(&text, SAY(g->name, " runs without these CPU flags, which ", n->name, " lacks:"));
 	vec_each(o, &g->dropped)
-		buf_str(&text, SAY(" ", strchr(o->word, ':') + 1));
-	event_add(m, g->name, SAY(buf_cstr(&text)));
-	alert_raise(m, ALERT_CPU_FLAGS, g->name, buf_cstr(&text));
+		buf_str(&flags, SAY(flags.len ? " " : "", strchr(o->word, ':') + 1));
+	what = NOTICE(GUEST_CPU_FLAGS_DROPPED, g->name, n->name, buf_cstr(&flags));
+	event_add(m, g->name, what);
+	alert_raise_notice(m, ALERT_CPU_FLAGS, g->name, what);
 }
 
 void cpu_granted(struct model *m, struct guest *g)

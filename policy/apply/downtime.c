@@ -10,11 +10,13 @@ static const struct {
 	const char *name;
 	enum alert_kind alert;
 	int64_t after_s;
-	const char *begins, *ends;
+	enum event_kind begins;
+	const char *ends;
 } kinds[DOWNTIME_KIND_MAX] = {
 	[DOWNTIME_NONE] = { .name = "none" },
-	[DOWNTIME_DOWN] = { "down", ALERT_GUEST_DOWN, 60, "has been down for ", "runs again on " },
-	[DOWNTIME_UNREADY] = { "unready", ALERT_GUEST_NOT_READY, 300, "has not been ready for ",
+	[DOWNTIME_DOWN] = { "down", ALERT_GUEST_DOWN, 60, EVENT_CAUSE_DOWN_SINCE,
+			    "runs again on " },
+	[DOWNTIME_UNREADY] = { "unready", ALERT_GUEST_NOT_READY, 300, EVENT_CAUSE_UNREADY_SINCE,
 			       "is ready on " },
 };
 
@@ -129,12 +131,14 @@ void downtime_raise(struct model *m)
 
 	while ((g = map_next(m->lookup->awake, &it))) {
 		struct downtime *o = &g->downtime;
+		struct notice since;
 
 		if (!is_due(o, m->time_us))
 			continue;
 		o->alerted = true;
-		alert_raise(m, kinds[o->kind].alert, g->name,
-			    SAY(kinds[o->kind].begins, NUM((m->time_us - o->since_us) / US_PER_S),
-				" s; ", guest_last_reason(g)));
+		since = NOTICE_OF(kinds[o->kind].begins,
+				  NUM((m->time_us - o->since_us) / US_PER_S));
+		alert_raise_notice(m, kinds[o->kind].alert, g->name,
+				   notice_because(since, notice_load(guest_last_reason(g))));
 	}
 }

@@ -4,6 +4,8 @@
 
 #include "record.h"
 
+#include "policy/level8.h"
+
 #define SKIPPED_MAX 1000
 #define CYCLE_MAX   8   /* events of one subject */
 #define LOOK_BACK   256 /* events of all subjects */
@@ -58,7 +60,8 @@ static struct recent recent_of(const struct model *m, const char *subject)
 static bool is_repeated(const struct model *m, const struct recent *r, size_t length)
 {
 	for (size_t i = 0; i < length; i++)
-		if (strcmp(m->events.v[r->at[i]].text, m->events.v[r->at[length + i]].text) != 0)
+		if (!event_body_equal(&m->events.v[r->at[i]].body,
+				      &m->events.v[r->at[length + i]].body))
 			return false;
 	return true;
 }
@@ -87,16 +90,58 @@ static void count_repetition(struct model *m, const char *subject)
 		count_cycle(m, &r, length);
 }
 
-void event_add(struct model *m, const char *subject, const char *text)
+bool event_is_recorded(const struct model *m, struct notice what)
 {
-	struct event e = { .seq = m->next_event++, .index = m->index, .time_us = m->time_us };
+	return m->level >= NOTICE_LEVEL || level8_sentence(notice_kind(what));
+}
+
+struct event_body event_body_of(const struct model *m, const char *state, struct notice what)
+{
+	const struct line stored = notice_store(m->level, what);
+	struct event_body body = { .notice = "" };
+
+	if (m->level < NOTICE_LEVEL) {
+		STRCPY(body.notice, SAY(state, state[0] ? ": " : "", stored.text));
+		return body;
+	}
+	STRCPY(body.notice, stored.text);
+	STRCPY(body.state, state);
+	body.actor = m->actor;
+	return body;
+}
+
+bool event_body_equal(const struct event_body *a, const struct event_body *b)
+{
+	return !strcmp(a->notice, b->notice) && !strcmp(a->state, b->state) &&
+	       a->actor.type == b->actor.type && a->actor.node == b->actor.node &&
+	       !strcmp(a->actor.name, b->actor.name);
+}
+
+void event_append(struct model *m, const char *subject, struct event_body body)
+{
+	struct event e = {
+		.seq = m->next_event++, .index = m->index, .time_us = m->time_us, .body = body
+	};
 
 	STRCPY(e.subject, subject);
-	STRCPY(e.text, SAY(text));
 	make_room(m);
 	vec_push(&m->events, e);
 	if (m->level >= 5)
 		count_repetition(m, e.subject);
+}
+
+void event_add(struct model *m, const char *subject, struct notice what)
+{
+	if (event_is_recorded(m, what))
+		event_append(m, subject, event_body_of(m, "", what));
+}
+
+void event_assume_actor(struct model *m, enum actor_type type, const char *name)
+{
+	if (m->actor.type != ACTOR_CLUSTER)
+		return;
+	m->actor.type = type;
+	STRCPY(m->actor.name, name);
 }
 
 /* The first place whose event has a number above @seq and at least the index @index. */
@@ -126,7 +171,7 @@ const struct event *events_of_reason(const struct model *m, const struct guest *
 	for (size_t i = search(m, 0, r->index); i < m->events.n && m->events.v[i].index == r->index;
 	     i++)
 		if (!strcmp(m->events.v[i].subject, g->name) &&
-		    !strcmp(m->events.v[i].text, r->text))
+		    event_body_equal(&m->events.v[i].body, &r->body))
 			return &m->events.v[i];
 	return NULL;
 }

@@ -2,16 +2,19 @@
  * The history of fencing: each proof and each failure, with who, why and how long. */
 #include "lost_node.h"
 
-/* A person's order has put its own reason there. Policy's is "is being fenced by NODE: WHY". */
+#include "policy/level8.h"
+
+/* A person's order has put its own reason there. Policy's is the cause of @reason. */
 void history_begin(const struct model *m, struct node *n, const char *reason)
 {
-	const char *colon = strstr(reason, ": ");
+	const struct line cause = notice_store(m->level, notice_cause(notice_load(reason)));
 
 	if (m->level < 7)
 		return;
 	n->fence.began_us = m->time_us;
 	if (!n->fence_wanted)
-		STRCPY(n->fence.why, colon ? colon + 2 : reason);
+		STRCPY(n->fence.why,
+		       notice_is_typed(reason) ? cause.text : level8_fence_cause(reason));
 }
 
 /* A device that fails all night must not push all else out of the history. */
@@ -34,7 +37,7 @@ static void count_repeats(struct model *m, struct fencing *f)
 }
 
 void history_add(struct model *m, const struct node *n, enum proof_kind proof, const char *by,
-		 const char *text)
+		 struct notice what)
 {
 	bool ordered = !proof || (proof == PROOF_FENCED && n->fence_operation);
 	int64_t absent_us = node_online(n) ? m->time_us : n->since_us;
@@ -51,12 +54,13 @@ void history_add(struct model *m, const struct node *n, enum proof_kind proof, c
 	STRCPY(f.why, ordered                 ? n->fence.why
 		      : n->state == NODE_AWAY ? "its agent is away"
 					      : "it is lost");
-	STRCPY(f.text, SAY(text));
+	STRCPY(f.text, notice_store(m->level, what).text);
 	if (!proof)
 		count_repeats(m, &f);
 	if (!f.repeats)
-		alert_raise(m, proof ? ALERT_NODE_OFF : ALERT_FENCING_FAILED, n->name,
-			    proof ? text : SAY("fencing by ", by, " failed: ", text));
+		alert_raise_notice(
+			m, proof ? ALERT_NODE_OFF : ALERT_FENCING_FAILED, n->name,
+			proof ? what : notice_because(NOTICE(CAUSE_FENCING_BY_FAILED, by), what));
 	if (m->fencings.n == MODEL_FENCINGS_MAX)
 		vec_remove(&m->fencings, 0);
 	vec_push(&m->fencings, f);

@@ -79,7 +79,7 @@ static void act_lose(struct model *m, struct guest *g)
 		 */
 		act_settle(m, g);
 		g->move.phase = MOVE_CANCELLING;
-		STRCPY(g->move.failed, "migration failed: its source was lost");
+		STRCPY(g->move.failed, notice_store(m->level, NOTICE(CAUSE_SOURCE_LOST)).text);
 	}
 }
 
@@ -203,14 +203,13 @@ static bool may_follow(enum guest_state state, enum guest_state next)
 
 /* The one setter. */
 static void guest_set_state(struct model *m, struct guest *g, enum guest_state next,
-			    const char *why)
+			    struct notice why)
 {
-	if (next == g->state)
-		guest_note(m, g, why);
-	else
-		guest_note(m, g, SAY(guest_state_text(next), ": ", why));
+	guest_append(m, g, event_body_of(m, next == g->state ? "" : guest_state_text(next), why));
 	if (next != g->state && (next == GUEST_HELD || next == GUEST_IO_ERROR))
-		alert_raise(m, next == GUEST_HELD ? ALERT_GUEST_GIVEN_UP : ALERT_GUEST_IO_ERROR, g->name, guest_last_reason(g));
+		alert_raise_notice(m,
+				   next == GUEST_HELD ? ALERT_GUEST_GIVEN_UP : ALERT_GUEST_IO_ERROR,
+				   g->name, notice_load(guest_last_reason(g)));
 	g->state = next;
 	lookup_update_guest(m, g);
 	downtime_follow(m, g);
@@ -220,7 +219,7 @@ static void guest_set_state(struct model *m, struct guest *g, enum guest_state n
 		g->home = 0;
 }
 
-int guest_happens(struct model *m, struct guest *g, enum guest_event ev, const char *why,
+int guest_happens(struct model *m, struct guest *g, enum guest_event ev, struct notice why,
 		  struct err *ret_err)
 {
 	const struct guest_row *row = guest_row(g->state, ev);
@@ -237,7 +236,7 @@ int guest_happens(struct model *m, struct guest *g, enum guest_event ev, const c
 	return 0;
 }
 
-void guest_process_gone(struct model *m, struct guest *g, const char *why)
+void guest_process_gone(struct model *m, struct guest *g, struct notice why)
 {
 	uint32_t node = g->owner.node;
 	bool reboots = g->reboots && g->state != GUEST_LOST && g->desired != DESIRED_STOPPED;
@@ -246,7 +245,12 @@ void guest_process_gone(struct model *m, struct guest *g, const char *why)
 	install_process_gone(m, g);
 	if (g->manager != MANAGER_DOMUS && g->desired != DESIRED_STOPPED) {
 		g->desired = DESIRED_STOPPED;
-		guest_happens(m, g, EV_OVER, SAY(why, "; not restarted: its manager is ", manager_text(g->manager)), NULL);
+		if (m->level >= NOTICE_LEVEL) /* so that a crash can be found by its own kind */
+			event_add(m, g->name, why);
+		guest_happens(
+			m, g, EV_OVER,
+			notice_because(NOTICE(GUEST_NOT_RESTARTED, manager_text(g->manager)), why),
+			NULL);
 		return;
 	}
 	guest_happens(m, g, g->desired == DESIRED_STOPPED || reboots ? EV_OVER : EV_AGAIN, why, NULL);

@@ -46,10 +46,10 @@ const struct guest_row *guest_row(enum guest_state state, enum guest_event ev);
  * Something happened to @g: takes the row's action and state, notes @why as reason and event.
  * -EINVAL if it cannot happen in this state; nothing has changed then.
  */
-int guest_happens(struct model *m, struct guest *g, enum guest_event ev, const char *why,
+int guest_happens(struct model *m, struct guest *g, enum guest_event ev, struct notice why,
 		  struct err *ret_err);
 
 /* Its process is certainly gone: back to STOPPED, or to RECOVERING when it is wanted. */
-void guest_process_gone(struct model *m, struct guest *g, const char *why);
+void guest_process_gone(struct model *m, struct guest *g, struct notice why);
 
 #endif

@@ -41,12 +41,12 @@ int apply_guest_install(struct model *m, const struct command *c, struct err *re
 			       g->name, disk->pool, c->from);
 	if (pool_check_ours(m, disk->pool, ret_err) < 0)
 		return -EINVAL;
-	memory_drop(m, g, "it is installed anew");
+	memory_drop(m, g, NOTICE(CAUSE_GUEST_REINSTALLED));
 	g->install = (struct installation){ .phase = INSTALL_WAITING, .attempt = 1 };
 	STRCPY(g->install.pool, disk->pool);
 	STRCPY(g->install.disk, disk->name);
 	STRCPY(g->install.answers, c->from);
-	guest_note(m, g, apply_signed(m, c, "is being installed").text);
+	guest_note(m, g, apply_signed(m, c, NOTICE(INSTALL_STARTED)));
 	return 0;
 }
 
@@ -91,7 +91,7 @@ static void remove_answers(struct model *m, struct guest *g)
 	eject(g, v);
 	g->defined = m->index;
 	lookup_add_guest(m, g);
-	volume_delete_later(m, v, SAY("the installation of ", g->name, " is over"));
+	volume_delete_later(m, v, NOTICE(CAUSE_INSTALLATION_OVER, g->name));
 }
 
 void install_forget(struct model *m, struct guest *g)
@@ -100,13 +100,19 @@ void install_forget(struct model *m, struct guest *g)
 		remove_answers(m, g);
 }
 
-static void finish(struct model *m, struct guest *g, enum install_phase phase, const char *why)
+static void finish(struct model *m, struct guest *g, enum install_phase phase, struct notice why)
 {
+	static const enum event_kind kinds[INSTALL_PHASE_MAX] = {
+		[INSTALL_DONE] = EVENT_INSTALL_DONE,
+		[INSTALL_STOPPED] = EVENT_INSTALL_STOPPED,
+		[INSTALL_FAILED] = EVENT_INSTALL_FAILED,
+	};
+
 	if (phase == INSTALL_FAILED)
 		g->desired = DESIRED_STOPPED;
 	remove_answers(m, g);
 	g->install = (struct installation){ .phase = phase, .attempt = g->install.attempt };
-	guest_note(m, g, SAY("installation ", install_phase_text(phase), ": ", why));
+	guest_note(m, g, notice_because(NOTICE_OF(kinds[phase]), why));
 }
 
 bool install_ended(struct model *m, struct guest *g, enum end_cause cause)
@@ -114,9 +120,9 @@ bool install_ended(struct model *m, struct guest *g, enum end_cause cause)
 	if (g->install.phase != INSTALL_RUNNING)
 		return false;
 	if (cause == END_CRASH)
-		finish(m, g, INSTALL_FAILED, "the installer crashed; the disk stays as it is");
+		finish(m, g, INSTALL_FAILED, NOTICE(CAUSE_INSTALLER_CRASHED));
 	else
-		finish(m, g, INSTALL_DONE, "the guest boots from its disk from now on");
+		finish(m, g, INSTALL_DONE, NOTICE(CAUSE_INSTALLER_FINISHED));
 	g->reboots = cause != END_CRASH;
 	return true;
 }
@@ -133,9 +139,7 @@ static void begin_anew(struct model *m, struct guest *g, struct volume *disk)
 	lookup_update_volume(m, disk);
 	g->install.phase = INSTALL_WAITING;
 	g->install.attempt++;
-	guest_note(m, g,
-		   SAY("installation begins anew on an empty disk; the old disk is kept as ",
-		       disk->pool, "/", disk->task->name));
+	guest_note(m, g, NOTICE(INSTALL_RESTARTED, disk->pool, disk->task->name));
 }
 
 void install_process_gone(struct model *m, struct guest *g)
@@ -147,14 +151,15 @@ void install_process_gone(struct model *m, struct guest *g)
 	definition_advance(m, g);
 	disk = model_volume(m, g->install.pool, g->install.disk);
 	if (g->desired == DESIRED_STOPPED || g->manager != MANAGER_DOMUS)
-		finish(m, g, INSTALL_STOPPED, "the disk stays as it is");
+		finish(m, g, INSTALL_STOPPED, NOTICE(CAUSE_INSTALLER_STOPPED));
 	else if (g->reboots)
-		finish(m, g, INSTALL_DONE, "a person has rebooted the guest");
+		finish(m, g, INSTALL_DONE, NOTICE(CAUSE_INSTALLER_REBOOTED));
 	else if (g->install.attempt >= ATTEMPTS_MAX)
-		finish(m, g, INSTALL_FAILED, SAY("it was cut off ", NUM(ATTEMPTS_MAX), " times"));
+		finish(m, g, INSTALL_FAILED,
+		       NOTICE(CAUSE_INSTALLER_INTERRUPTED, NUM(ATTEMPTS_MAX)));
 	else if (!disk || !guest_has_volume(g, disk->pool, disk->name) ||
 		 volume_check_idle(disk, NULL) < 0)
-		finish(m, g, INSTALL_FAILED, "it was cut off while its disk was being changed");
+		finish(m, g, INSTALL_FAILED, NOTICE(CAUSE_INSTALL_DISK_BUSY));
 	else
 		begin_anew(m, g, disk);
 }
@@ -172,7 +177,7 @@ void install_disk_renamed(struct model *m, const struct volume *v, const char *o
 	const struct guest *g = waiting_for(m, v->pool, old_name);
 
 	if (g)
-		volume_create_later(m, v, old_name, SAY("for the installation of ", g->name));
+		volume_create_later(m, v, old_name, NOTICE(CAUSE_FOR_INSTALLATION, g->name));
 }
 
 void install_disk_failed(struct model *m, const struct volume *v)
@@ -181,6 +186,6 @@ void install_disk_failed(struct model *m, const struct volume *v)
 
 	if (!g)
 		return;
-	finish(m, g, INSTALL_FAILED, SAY("the guest got no empty disk: ", v->reason));
-	guest_happens(m, g, EV_OVER, "its installation failed", NULL);
+	finish(m, g, INSTALL_FAILED, NOTICE(CAUSE_INSTALL_DISK_FAILED, v->reason));
+	guest_happens(m, g, EV_OVER, NOTICE(GUEST_START_ABANDONED), NULL);
 }

@@ -16,20 +16,19 @@ bool fence_proven(const struct node *n)
 	return n->proof.kind != PROOF_NONE && id_equal(&n->proof.incarnation, &n->incarnation);
 }
 
-struct line apply_lost_text(const struct model *m, const struct node *n)
+struct notice apply_lost_cause(const struct model *m, const struct node *n)
 {
-	const char *how = node_online(n) ? "being fenced" : node_state_text(n->state);
-	const char *const device[] = { n->name, " is ", how,
-				       ": nothing happens before it is proven off", NULL };
-	const char *none[] = { n->name, " is ", how, " and has no fence device: power it off and say: domus node confirm-off ", n->name, NULL };
+	const char *state = node_online(n) ? "being fenced" : node_state_text(n->state);
 
 	if (n->away_until_us > m->time_us)
-		return line_join((const char *const[]){ n->name, " said that it is back soon, and keeps its guest until then", NULL });
+		return NOTICE(CAUSE_AWAITING_RETURN, n->name);
 	if (guard_proves(n) && !node_online(n))
-		return line_join((const char *const[]){ n->name, " is ", how, ": the wait for its guard is ", guard_wait_text(n).text, NULL });
-	if (n->fence_agent[0] && !device_proves(n))
-		none[3] = " and its fence device proves nothing: power it off and say: domus node confirm-off ";
-	return line_join(device_proves(n) ? device : none);
+		return NOTICE(CAUSE_AWAITING_GUARD, n->name, state, guard_wait_text(n).text);
+	if (device_proves(n))
+		return NOTICE(CAUSE_AWAITING_FENCE, n->name, state);
+	return NOTICE_OF(n->fence_agent[0] ? EVENT_CAUSE_UNTRUSTED_FENCE_DEVICE
+					   : EVENT_CAUSE_NO_FENCE_DEVICE,
+			 n->name, state);
 }
 
 void fence_lose_guests(struct model *m, struct node *n)
@@ -39,7 +38,9 @@ void fence_lose_guests(struct model *m, struct node *n)
 
 	while ((g = map_next(m->guests, &it)))
 		if (node_owns(n, g) && g->state != GUEST_LOST)
-			guest_happens(m, g, EV_OWNER_LOST, apply_lost_text(m, n).text, NULL);
+			guest_happens(m, g, EV_OWNER_LOST,
+				      notice_because(NOTICE(GUEST_LOST), apply_lost_cause(m, n)),
+				      NULL);
 }
 
 static void give_back(struct model *m, const struct node *n)
@@ -51,9 +52,7 @@ static void give_back(struct model *m, const struct node *n)
 	operations_renew(m, &life);
 	while ((g = map_next(m->guests, &it)))
 		if (node_owns(n, g) && g->state == GUEST_LOST)
-			guest_happens(m, g, EV_OWNER_BACK,
-				      SAY(n->name, " is back, not fenced: it keeps its guest"),
-				      NULL);
+			guest_happens(m, g, EV_OWNER_BACK, NOTICE(GUEST_NODE_BACK, n->name), NULL);
 }
 
 void fence_give_back(struct model *m)
@@ -69,7 +68,7 @@ void fence_give_back(struct model *m)
 		/* A cluster's first entries have no level, and must apply as in version 4. */
 		if (n->fence_wanted && m->level >= 4 && !apply_other_is_here(m, n)) {
 			n->fence_wanted = false;
-			node_note(m, n, "is not fenced after all: no other node is here to do it");
+			node_note(m, n, NOTICE(FENCE_REQUEST_DROPPED));
 		}
 		if (n->fence_wanted)
 			continue;
@@ -100,9 +99,8 @@ void fence_wait_for_others(struct model *m, bool booted, int64_t closed_us)
 			continue;
 		n->fence_retry_us = m->time_us + grace;
 		node_note(m, n,
-			  m->disarmed.index ? SAY("is not here yet, as the whole cluster comes up: not fenced, since the cluster is disarmed")
-					    : SAY("is not here yet, as the whole cluster comes up: fenced in ",
-						  NUM((uint64_t)(grace / US_PER_S)), " s if it does not come"));
+			  m->disarmed.index ? NOTICE(FENCE_SUSPENDED)
+					    : NOTICE(FENCE_DELAYED, NUM(grace / US_PER_S)));
 	}
 }
 
@@ -136,14 +134,15 @@ static void forget_operations(struct model *m, const struct node *n)
 		unless_there(m, &victim->fence_operation, &victim->revision);
 }
 
-static void release_guests(struct model *m, const struct node *n, const char *why)
+static void release_guests(struct model *m, const struct node *n, struct notice why)
 {
 	struct map_iter it = { 0 };
 	struct guest *g;
 
 	while ((g = map_next(m->guests, &it)))
 		if (node_owns(n, g))
-			guest_process_gone(m, g, SAY(n->name, " ", why));
+			guest_process_gone(m, g,
+					   notice_because(NOTICE(GUEST_RELEASED, n->name), why));
 }
 
 static void forget_fencing(struct model *m, struct node *n)
@@ -156,7 +155,7 @@ static void forget_fencing(struct model *m, struct node *n)
 }
 
 void fence_life_over(struct model *m, struct node *n, enum proof_kind kind, const char *by,
-		     const char *why)
+		     struct notice why)
 {
 	if (kind == PROOF_FENCED)
 		watchdog_node_fenced(m, n);
@@ -176,7 +175,7 @@ void fence_life_over(struct model *m, struct node *n, enum proof_kind kind, cons
 	forget_operations(m, n);
 	pool_locks_life_over(m, n);
 	if (kind != PROOF_RESTARTED)
-		node_happens(m, n, NODE_EV_PROVEN, why);
+		node_happens(m, n, NODE_EV_PROVEN, notice_because(NOTICE(FENCE_COMPLETED), why));
 }
 
 static uint64_t guests_of(const struct model *m, uint32_t node)
@@ -249,7 +248,7 @@ static void tell_guests(struct model *m, const struct node *n, const char *text)
 
 	while ((g = map_next(m->guests, &it)))
 		if (g->state == GUEST_LOST && g->owner.node == n->id)
-			guest_note(m, g, SAY(n->name, " could not be fenced: power it off and say: domus node confirm-off ", n->name, " (", text, ")"));
+			guest_note(m, g, NOTICE(GUEST_FENCING_FAILED, n->name, text));
 }
 
 static void fence_failed(struct model *m, struct node *n, const struct operation *op, const char *text, bool killed)
@@ -266,8 +265,8 @@ static void fence_failed(struct model *m, struct node *n, const struct operation
 	 * the blue later.
 	 */
 	n->fence_wanted = false;
-	node_note(m, n, SAY("fencing failed: ", text));
-	history_add(m, n, PROOF_NONE, model_node_name(m, op->node), text);
+	node_note(m, n, NOTICE(FENCE_FAILED, text));
+	history_add(m, n, PROOF_NONE, model_node_name(m, op->node), NOTICE(CAUSE_ERROR, text));
 	if (m->level >= 5 && n->fence_attempts == 1 && !node_online(n) && !guard_proves(n))
 		tell_guests(m, n, text);
 }
@@ -284,20 +283,19 @@ static bool proof_holds(const struct node *n, const struct operation *op)
 
 static void fence_succeeded(struct model *m, struct node *n, const struct operation *op, const char *level)
 {
-	static const char seen[] = "was fenced, but has been seen since: that proves nothing";
 	bool named = n->fence.more.n && *level;
 	char by[MODEL_NAME_MAX];
 
 	STRCPY(by, model_node_name(m, op->node));
 	if (proof_holds(n, op)) {
 		fence_life_over(m, n, PROOF_FENCED, by,
-				SAY("proven off by its fence ", named ? level : "device", ", status checked"));
+				NOTICE(FENCE_SUCCEEDED, named ? level : "device"));
 		return;
 	}
 	if (n->fence.more.n)
 		let_off_end(m, n);	/* of a slower level */
-	node_note(m, n, seen);
-	history_add(m, n, PROOF_NONE, by, seen);
+	node_note(m, n, NOTICE(FENCE_OUTDATED));
+	history_add(m, n, PROOF_NONE, by, NOTICE(FENCE_OUTDATED));
 }
 
 void fence_done(struct model *m, const struct operation *op, bool ok, bool killed, const char *text)
@@ -317,7 +315,7 @@ void fence_done(struct model *m, const struct operation *op, bool ok, bool kille
 	fence_give_back(m);
 }
 
-void fence_dropped(struct model *m, const struct operation *op, const char *why)
+void fence_dropped(struct model *m, const struct operation *op, struct notice why)
 {
 	struct node *n = model_node(m, op->victim);
 

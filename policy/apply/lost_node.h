@@ -29,7 +29,7 @@ void fence_give_back(struct model *m);
  * its host.
  */
 void fence_life_over(struct model *m, struct node *n, enum proof_kind kind, const char *by,
-		     const char *why);
+		     struct notice why);
 
 /*
  * A term opens after the whole cluster had none for @closed_us, or has @booted, each member in a new life: who is missing
@@ -40,14 +40,14 @@ void fence_wait_for_others(struct model *m, bool booted, int64_t closed_us);
 
 /* What the executor of @op reports, and what is done when nothing more can come of it. @text: why it failed, or which level gave the proof. */
 void fence_done(struct model *m, const struct operation *op, bool ok, bool killed, const char *text);
-void fence_dropped(struct model *m, const struct operation *op, const char *why);
+void fence_dropped(struct model *m, const struct operation *op, struct notice why);
 
 /* The node has to switch its fabric devices on, if it has any (apply_device.c). */
 void fence_owe_unfencing(const struct model *m, struct node *n);
 
 /* fence_history.c. begin: an operation is ordered. add: with PROOF_NONE that operation has failed. */
 void history_begin(const struct model *m, struct node *n, const char *reason);
-void history_add(struct model *m, const struct node *n, enum proof_kind proof, const char *by, const char *text);
+void history_add(struct model *m, const struct node *n, enum proof_kind proof, const char *by, struct notice what);
 
 /* No term was open for @closed_us: a guarded node that is missing now gets as long to come (apply_guard.c). */
 void guard_wait_for_others(struct model *m, int64_t closed_us);

@@ -42,10 +42,10 @@ void memory_release(struct model *m, struct memory **place)
 	mem_freep(place);
 }
 
-void memory_drop(struct model *m, struct guest *g, const char *why)
+void memory_drop(struct model *m, struct guest *g, struct notice why)
 {
 	if (g->saved)
-		guest_note(m, g, SAY("its saved memory is deleted: ", why));
+		guest_note(m, g, notice_because(NOTICE(MEMORY_DELETED), why));
 	memory_release(m, &g->saved);
 }
 
@@ -65,7 +65,7 @@ void model_imported(struct model *m)
 	struct guest *g;
 
 	while ((g = map_next(m->guests, &it)))
-		memory_drop(m, g, "its disks may have changed since the ledger was exported");
+		memory_drop(m, g, NOTICE(CAUSE_LEDGER_IMPORTED));
 	guard_forget_all(m);
 	update_forget(m);
 }
@@ -133,7 +133,7 @@ void memory_granted(struct model *m, struct guest *g)
 			v->copied_with = 0;
 	}
 	if (g->saved && definition_check_parts(m, g->saved->machine, NULL) < 0)
-		memory_drop(m, g, "another guest has one of its addresses by now");
+		memory_drop(m, g, NOTICE(CAUSE_ADDRESS_TAKEN));
 	if (!g->saved)
 		return;
 	g->loading = TAKE_PTR(g->saved);
@@ -144,7 +144,7 @@ void memory_granted(struct model *m, struct guest *g)
 void memory_process_gone(struct model *m, struct guest *g)
 {
 	if (g->loading)
-		guest_note(m, g, "its saved memory is deleted: the start from it did not succeed");
+		guest_note(m, g, notice_because(NOTICE(MEMORY_DELETED), NOTICE(CAUSE_LOAD_FAILED)));
 	if (g->saving)
 		STRCPY(g->save_failed, "its process ended meanwhile");
 	memory_release(m, &g->loading);
@@ -162,7 +162,7 @@ void memory_disk_changes(struct model *m, struct volume *v)
 		struct guest *g = model_guest(m, users.v[i]->name);
 
 		if (alters)
-			memory_drop(m, g, SAY("volume ", v->pool, "/", v->name, " changes"));
+			memory_drop(m, g, NOTICE(CAUSE_VOLUME_CHANGES, v->pool, v->name));
 		if (v->task->kind == OP_SNAPSHOT_DELETE)
 			memory_forget_snapshot(m, g, v->task->name);
 	}
@@ -188,9 +188,8 @@ void memory_reverted(struct model *m, struct guest *g, const char *snapshot)
 		if (memory_fits(kept->machine, g) && memory_has_disks(m, kept))
 			share(m, g, kept, kept->machine);
 		guest_note(m, g,
-			   SAY(g->saved ? "will go on from"
-					: "will boot, since it has changed too much for",
-			       " the memory of snapshot ", snapshot));
+			   NOTICE_OF(g->saved ? EVENT_MEMORY_REVERTED : EVENT_MEMORY_UNUSABLE,
+				     snapshot));
 	}
 }
 
@@ -233,7 +232,7 @@ int apply_memory_share(struct model *m, const struct command *c, struct err *ret
 			       g->name, c->from);
 	share(m, g, from->saved, c->guest);
 	g->saved->bare = true;
-	guest_note(m, g, apply_wanted(c, SAY("will go on from the memory of ", from->name)).text);
+	guest_note(m, g, apply_wanted(m, c, NOTICE(MEMORY_SHARED, from->name)));
 	return 0;
 }
 
@@ -245,6 +244,6 @@ int apply_memory_discard(struct model *m, const struct command *c, struct err *r
 		return -ENOENT;
 	if (!g->saved)
 		return err_set(ret_err, -EINVAL, "%s has no saved memory", g->name);
-	memory_drop(m, g, apply_wanted(c, "it is to boot").text);
+	memory_drop(m, g, apply_wanted(m, c, NOTICE(CAUSE_BOOT_REQUESTED)));
 	return 0;
 }

@@ -4,6 +4,7 @@
 #define DOMUS_POLICY_MEMORY_H
 
 #include "policy/command.h"
+#include "policy/notice.h"
 
 #include "base/err.h"
 
@@ -18,7 +19,7 @@ bool memory_fits(const struct guest *machine, const struct guest *def);
 bool memory_has_disks(const struct model *m, const struct memory *kept);
 
 /* The guest's next start is a boot. */
-void memory_drop(struct model *m, struct guest *g, const char *why);
+void memory_drop(struct model *m, struct guest *g, struct notice why);
 /* For a command that would delete saved memory as a side effect: -EBUSY if @g has any, from level 9 on. */
 int memory_refuse_loss(const struct model *m, const struct guest *g, struct err *ret_err);
 /* @name NULL: of all snapshots. */

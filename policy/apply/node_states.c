@@ -38,7 +38,7 @@ const enum node_state node_next[NODE_STATE_MAX][NODE_EVENT_MAX] = {
 };
 /* clang-format on */
 
-void node_happens(struct model *m, struct node *n, enum node_event ev, const char *why)
+void node_happens(struct model *m, struct node *n, enum node_event ev, struct notice why)
 {
 	enum node_state next = node_next[n->state][ev];
 
@@ -52,8 +52,19 @@ void node_happens(struct model *m, struct node *n, enum node_event ev, const cha
 	} else if (n->guard.index && !n->guard.absent) {
 		n->guard.absent = m->index;
 	}
-	node_note(m, n, SAY(node_state_text(next), ": ", why));
+	n->revision = m->index;
+	event_append(m, n->name, event_body_of(m, node_state_text(next), why));
 	alert_follow_node(m, n);
+}
+
+void node_settle(struct model *m, struct node *n, struct notice why)
+{
+	enum node_state before = n->state;
+
+	if (node_online(n))
+		node_happens(m, n, node_event_here(n), why);
+	if (n->state == before && m->level >= NOTICE_LEVEL)
+		node_note(m, n, why);
 }
 
 bool node_owns(const struct node *n, const struct guest *g)
@@ -114,8 +125,7 @@ static void begin_life(struct model *m, struct node *n, const struct id *incarna
 	if (another)
 		watchdog_node_rebooted(m, n);
 	if (another && !fence_proven(n))
-		fence_life_over(m, n, PROOF_RESTARTED, n->name,
-				"came back in a new life: the one before is over");
+		fence_life_over(m, n, PROOF_RESTARTED, n->name, NOTICE(NODE_REBOOTED));
 	if (another) {
 		n->shutdown = SHUTDOWN_NOT;
 		fence_owe_unfencing(m, n);
@@ -133,17 +143,15 @@ static void begin_life(struct model *m, struct node *n, const struct id *incarna
 
 static void come_back(struct model *m, struct node *n)
 {
-	const char *why = "its agent is here";
+	struct notice why = NOTICE(NODE_ONLINE);
 	struct owner life = node_life(n);
 
 	if (!node_online(n))
 		operations_renew(m, &life);
 	if (guard_has_expired(n))
-		why = "it is back after its guard had expired, and ends the guests that it had frozen";
+		why = NOTICE(NODE_BACK_AFTER_EXPIRY);
 	else if (fence_proven(n))
-		why = "ALARM: it was said to be off, and the same life of it is here: check its "
-		      "fence device, "
-		      "or who confirmed it";
+		why = NOTICE(NODE_BACK_WITHOUT_REBOOT);
 	node_happens(m, n, node_event_here(n), why);
 }
 
@@ -187,10 +195,9 @@ void node_follow(struct model *m, struct node *n)
 	if (member) {
 		node_is_here(m, n, &member->incarnation);
 	} else if (in_ring(m, n->id)) {
-		node_happens(m, n, NODE_EV_AGENT_GONE,
-			     "its agent does not answer; its guests go on meanwhile");
+		node_happens(m, n, NODE_EV_AGENT_GONE, NOTICE(NODE_AGENT_LOST));
 	} else {
-		node_happens(m, n, NODE_EV_GONE, "it left the ring");
+		node_happens(m, n, NODE_EV_GONE, NOTICE(NODE_LOST));
 		fence_lose_guests(m, n);
 		watchdog_node_gone(m, n);
 	}
@@ -210,8 +217,7 @@ void node_silent(struct model *m, struct node *n)
 {
 	n->silent = true;
 	n->revision = m->index;
-	node_happens(m, n, NODE_EV_AGENT_GONE,
-		     "its agent is silent: it, or its host, hangs; its guests go on meanwhile");
+	node_happens(m, n, NODE_EV_AGENT_GONE, NOTICE(NODE_AGENT_SILENT));
 }
 
 void node_heard(struct model *m, struct node *n)
@@ -225,7 +231,7 @@ void node_heard(struct model *m, struct node *n)
 	if (n->state != NODE_AWAY)
 		return;
 	operations_renew(m, &life);
-	node_happens(m, n, node_event_here(n), "its agent answers again");
+	node_happens(m, n, node_event_here(n), NOTICE(NODE_AGENT_BACK));
 }
 
 static bool anything_at(const struct model *m, const struct node *n)
@@ -248,20 +254,16 @@ static void forget_wishes(struct model *m, const struct node *n)
 	while ((g = map_next(m->guests, &it)))
 		if (g->wanted_node == n->id) {
 			g->wanted_node = 0;
-			guest_note(m, g, SAY("may run on any node: ", n->name, " is none any more"));
+			guest_note(m, g, NOTICE(GUEST_UNPINNED, n->name));
 		}
 }
 
 static void forget(struct model *m, struct node *n)
 {
-	const char *successor[] = { "has been replaced by ", n->successor,
-				    ": its record and its fence device are gone", NULL };
-
-	event_add(m, n->name,
-		  n->going == GOING_REPLACED ? line_join(successor).text
-		  : n->going ? "is no longer a node of this cluster: its record and its fence "
-			       "device are gone"
-			     : "is no longer a node of this cluster");
+	if (n->going == GOING_REPLACED)
+		event_add(m, n->name, NOTICE(NODE_REPLACED, n->successor));
+	else
+		event_add(m, n->name, n->going ? NOTICE(NODE_REMOVED) : NOTICE(NODE_LEFT));
 	forget_wishes(m, n);
 	map_remove_u64(m->nodes, n->id);
 }

@@ -21,7 +21,9 @@ TABLE_DECLARE(node_event, enum node_event);
 extern const enum node_state node_next[NODE_STATE_MAX][NODE_EVENT_MAX];
 
 /* The one setter. Notes @why if the state changes. */
-void node_happens(struct model *m, struct node *n, enum node_event ev, const char *why);
+void node_happens(struct model *m, struct node *n, enum node_event ev, struct notice why);
+/* After a mark has changed that an online node's state follows from. From level 9 on, @why is noted even if the state stays. */
+void node_settle(struct model *m, struct node *n, struct notice why);
 
 /* Brings @n in line with the members and the ring of the last OPEN. */
 void node_follow(struct model *m, struct node *n);

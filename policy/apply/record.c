@@ -10,29 +10,36 @@
 
 #define FAILURES_MAX 32 /* of each node: more than a specification's restart_max */
 
-void guest_note(struct model *m, struct guest *g, const char *text)
+void guest_append(struct model *m, struct guest *g, struct event_body body)
 {
-	struct reason r = { .index = m->index, .time_us = m->time_us };
+	struct reason r = { .index = m->index, .time_us = m->time_us, .body = body };
 
-	STRCPY(r.text, SAY(text));
 	if (g->reasons.n == MODEL_REASONS_MAX)
 		vec_remove(&g->reasons, 0);
 	vec_push(&g->reasons, r);
-	event_add(m, g->name, r.text);
+	event_append(m, g->name, body);
 	g->revision = m->index;
 	lookup_update_guest(m, g); /* each change of a wish is noted */
 	downtime_follow(m, g);
 }
 
-void node_note(struct model *m, struct node *n, const char *text)
+void guest_note(struct model *m, struct guest *g, struct notice what)
 {
-	event_add(m, n->name, text);
+	if (event_is_recorded(m, what))
+		guest_append(m, g, event_body_of(m, "", what));
+}
+
+void node_note(struct model *m, struct node *n, struct notice what)
+{
+	if (!event_is_recorded(m, what))
+		return;
+	event_add(m, n->name, what);
 	n->revision = m->index;
 }
 
 const char *guest_last_reason(const struct guest *g)
 {
-	return g->reasons.n ? g->reasons.v[g->reasons.n - 1].text : "";
+	return g->reasons.n ? g->reasons.v[g->reasons.n - 1].body.notice : "";
 }
 
 void guest_remember_home(const struct model *m, struct guest *g)

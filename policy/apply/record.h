@@ -5,17 +5,31 @@
 
 #include "base/err.h"
 #include "policy/ha.h"
-#include "policy/text.h"
+#include "policy/notice.h"
 
-/* Both carry the model's present index and time. */
-void event_add(struct model *m, const char *subject, const char *text);
+/*
+ * Records an event with the model's index and time, and with the actor of the command that is being
+ * applied. Below level 9, this and the two notes do nothing for a kind that level 8 did not have.
+ */
+void event_add(struct model *m, const char *subject, struct notice what);
 /* A reason of the guest, the same as an event, and its new revision. */
-void guest_note(struct model *m, struct guest *g, const char *text);
-void node_note(struct model *m, struct node *n, const char *text);
-/* apply_alert.c; neither does anything without recipients. follow: the node's state has changed. */
+void guest_note(struct model *m, struct guest *g, struct notice what);
+void node_note(struct model *m, struct node *n, struct notice what);
+/* The further events of this command have this actor, unless the command names one. */
+void event_assume_actor(struct model *m, enum actor_type type, const char *name);
+
+/* The parts of the above, for the setters of states. @state: the one that is entered, or "". */
+bool event_is_recorded(const struct model *m, struct notice what);
+struct event_body event_body_of(const struct model *m, const char *state, struct notice what);
+void event_append(struct model *m, const char *subject, struct event_body body);
+void guest_append(struct model *m, struct guest *g, struct event_body body);
+
+/* apply_alert.c; none does anything without recipients. follow: the node's state has changed. */
 void alert_raise(struct model *m, enum alert_kind kind, const char *subject, const char *text);
+void alert_raise_notice(struct model *m, enum alert_kind kind, const char *subject,
+			struct notice what);
 void alert_follow_node(struct model *m, struct node *n);
-/* The newest reason, or "". */
+/* The newest reason as it is stored (notice_load), or "". */
 const char *guest_last_reason(const struct guest *g);
 /* @fail: "the start", of the node where it happened, now. */
 void guest_failure(struct model *m, struct guest *g, uint32_t node, bool start);

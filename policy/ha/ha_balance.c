@@ -10,14 +10,14 @@
 
 /* ---- hard rules that have come to be broken: by a new rule, a new fact ---- */
 
-static struct line mend_why(struct ha_round *r, const struct plan_step *s)
+static struct notice mend_why(struct ha_round *r, const struct plan_step *s)
 {
 	uint32_t line = 0;
 	const char *fault = s->extra ? NULL : planner_fault(ha_planner(r), s->guest->name, &line);
 
 	if (!fault)
-		return line_join((const char *const[]){ s->extra ? "others need its room" : "others that it must be with leave", NULL });
-	return line_join((const char *const[]){ fault, ", line ", NUM(line), NULL });
+		return s->extra ? NOTICE(CAUSE_MAKING_ROOM) : NOTICE(CAUSE_GROUP_LEAVES);
+	return NOTICE(CAUSE_RULE_BROKEN, fault, NUM(line));
 }
 
 /* Of the plan only what can begin now; after that things are looked at anew. */
@@ -28,12 +28,12 @@ static bool mend(struct ha_round *r)
 
 	plan_obey(ha_planner(r), &plan);
 	vec_each(s, &plan.steps) {
-		struct line why = mend_why(r, s);
+		struct notice why = mend_why(r, s);
 
 		if (!ha_may_move(r, s->guest) || !ha_wait_until(r, s->guest->move_retry_us) || !ha_wait_until(r, miss_until(s->guest, s->to)) || !ha_has_turn(r, s, last) ||
 		    !planner_can_go(ha_planner(r), s->guest->name, s->to, s->joint))
 			continue;
-		ha_move(r, s->guest, s->to, why.text, "");
+		ha_move(r, s->guest, s->to, why, "");
 		last = s;
 	}
 	if (plan.left.n)
@@ -47,7 +47,8 @@ static bool mend(struct ha_round *r)
 static void note_uneven(struct ha_round *r, bool uneven)
 {
 	if (uneven != (r->m->uneven_us != 0))
-		ha_order(r, CMD_UNEVEN, uneven ? "loads differ" : "loads are even")->ok = uneven;
+		ha_order(r, CMD_UNEVEN, NOTICE(TEXT, uneven ? "loads differ" : "loads are even"))
+			->ok = uneven;
 }
 
 /* All at the same time: those that are under way take room on both nodes, and count for limits. */
@@ -101,7 +102,8 @@ static void balance(struct ha_round *r, const struct rule *rule)
 	if (!plan.steps.n)
 		ha_look_when_rested(r);
 	vec_each(s, &plan.steps)
-		ha_move(r, s->guest, s->to, SAY("loads differ by ", NUM(spread / 10), " %, line ", NUM(rule->line)), "");
+		ha_move(r, s->guest, s->to,
+			NOTICE(CAUSE_UNEVEN_LOAD, NUM(spread / 10), NUM(rule->line)), "");
 	plan_free(&plan);
 }
 

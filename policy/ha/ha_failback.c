@@ -54,9 +54,10 @@ static bool fail_back(struct ha_round *r, const struct guest *g, const struct ru
 	const struct node *n = home ? home_node(r, g, wait) : better_node(r, g, last_came_us, wait);
 
 	return n && ha_wait_until(r, n->since_us + wait) &&
-	       ha_move_company(r, g, n->id,
-			       SAY(home ? "it goes home" : "it is better off there", ", line ",
-				   NUM(rule->line)));
+	       ha_move_company(
+		       r, g, n->id,
+		       NOTICE_OF(home ? EVENT_CAUSE_FAILBACK_HOME : EVENT_CAUSE_FAILBACK_BETTER,
+				 NUM(rule->line)));
 }
 
 static int64_t last_came(const struct ha_round *r)

@@ -13,33 +13,34 @@ static bool before_hand_over(const struct guest *g)
 	return g->move.phase == MOVE_PREPARING || g->move.phase == MOVE_SENDING;
 }
 
-/* Why the migration must not go on; NULL: it may. */
-static const char *why_cancel(struct ha_round *r, const struct guest *g)
+/* Why the migration must not go on; EVENT_KIND_INVALID: it may. */
+static enum event_kind why_cancel(struct ha_round *r, const struct guest *g)
 {
 	const struct node *to = model_node(r->m, g->move.target.node);
 	const struct operation *op = model_operation(r->m, g->operation);
 
 	if (g->desired == DESIRED_STOPPED)
-		return g->manager == MANAGER_PACEMAKER ? "it is to stop" : "a person wants it stopped";
+		return g->manager == MANAGER_PACEMAKER ? EVENT_CAUSE_STOP_WANTED_BY_MANAGER
+						       : EVENT_CAUSE_STOP_WANTED;
 	if (!owner_online(r->m, &g->move.target))
-		return "the target is not there any more";
+		return EVENT_CAUSE_TARGET_LOST;
 	if (to->shutdown || to->fence_wanted || to->fence_operation)
-		return "the target is to be switched off";
+		return EVENT_CAUSE_TARGET_GOING_DOWN;
 	if (ha_wait_until(r, g->move.deadline_us))
-		return "it takes too long";
+		return EVENT_CAUSE_MIGRATION_TIMEOUT;
 	if (op && op->kind == OP_PREPARE_IN && ha_wait_for_deadline(r, op))
-		return "the target was not ready in time";
-	return NULL;
+		return EVENT_CAUSE_TARGET_LATE;
+	return EVENT_KIND_INVALID;
 }
 
 static void cancel(struct ha_round *r, const struct guest *g)
 {
-	const char *why = before_hand_over(g) ? why_cancel(r, g) : NULL;
+	enum event_kind why = before_hand_over(g) ? why_cancel(r, g) : EVENT_KIND_INVALID;
 
 	if (g->move.phase == MOVE_CANCELLING && !g->operation)
-		why = "its source is back";
-	if (why)
-		ha_order_guest(r, CMD_MOVE_CANCEL, g, why);
+		why = EVENT_CAUSE_SOURCE_BACK;
+	if (why != EVENT_KIND_INVALID)
+		ha_order_guest(r, CMD_MOVE_CANCEL, g, NOTICE_OF(why));
 }
 
 void ha_moves_cancel(struct ha_round *r)
@@ -50,8 +51,10 @@ void ha_moves_cancel(struct ha_round *r)
 /* The second word hands over by itself, unless the target was away then: it is back now. */
 static void hand_over(struct ha_round *r, const struct guest *g)
 {
-	if (g->move.phase == MOVE_SENDING && g->move.sent && g->move.loaded && !why_cancel(r, g))
-		ha_order_guest(r, CMD_MOVE_HAND_OVER, g, "its target is back, and all is there");
+	if (g->move.phase == MOVE_SENDING && g->move.sent && g->move.loaded &&
+	    why_cancel(r, g) == EVENT_KIND_INVALID)
+		ha_order_guest(r, CMD_MOVE_HAND_OVER, g,
+			       NOTICE(TEXT, "its target is back, and all is there"));
 }
 
 void ha_moves_hand_over(struct ha_round *r)
@@ -66,7 +69,8 @@ bool ha_may_move(const struct ha_round *r, const struct guest *g)
 	       (g->manager == MANAGER_DOMUS || g->wants_move);
 }
 
-void ha_move(struct ha_round *r, const struct guest *g, uint32_t node, const char *what, const char *why)
+void ha_move(struct ha_round *r, const struct guest *g, uint32_t node, struct notice what,
+	     const char *why)
 {
 	const char *from = model_node_name(r->m, g->owner.node), *to = model_node_name(r->m, node);
 
@@ -74,7 +78,7 @@ void ha_move(struct ha_round *r, const struct guest *g, uint32_t node, const cha
 		return;
 	ha_moves_add(r, g, node);
 	ha_order_at(r, CMD_MOVE_BEGIN, g, node,
-		    *why ? SAY("from ", from, " to ", to, ": ", what, " (", why, ")") : SAY("from ", from, " to ", to, ": ", what));
+		    notice_because(NOTICE(MIGRATION_STARTED, from, to, why), what));
 }
 
 static bool is_ordered_about(const struct ha_round *r, const struct guest *g)
@@ -87,7 +91,7 @@ static bool is_ordered_about(const struct ha_round *r, const struct guest *g)
 	return false;
 }
 
-bool ha_move_company(struct ha_round *r, const struct guest *g, uint32_t node, const char *what)
+bool ha_move_company(struct ha_round *r, const struct guest *g, uint32_t node, struct notice what)
 {
 	size_t before = r->out->commands.n, first = g->owner.node ? 0 : 1;
 	guest_company all = { 0 };
@@ -99,7 +103,8 @@ bool ha_move_company(struct ha_round *r, const struct guest *g, uint32_t node, c
 		      !ha_drains_wait(r, all.v[i]->owner.node) && ha_wait_until(r, miss_until(all.v[i], node));
 	for (size_t i = first; can && i < all.n; i++)
 		if (all.v[i]->owner.node != node)
-			ha_move(r, all.v[i], node, i && !first ? SAY("it goes with ", g->name) : what, "");
+			ha_move(r, all.v[i], node,
+				i && !first ? NOTICE(CAUSE_FOLLOWS_GUEST, g->name) : what, "");
 	vec_free(&all);
 	return r->out->commands.n > before;
 }
@@ -119,7 +124,7 @@ static uint32_t place_wanted(struct ha_round *r, const struct guest *g, char ret
 static void wait_for_others(struct ha_round *r, const struct guest *g, uint32_t limit)
 {
 	ha_say(r, CMD_GUEST_WAITS, g,
-	       SAY("waits to migrate: no more than ", NUM(limit), " at once (line ", NUM(r->moves.limits.line), ")"));
+	       NOTICE(MIGRATION_WAITING, NUM(limit), NUM(r->moves.limits.line)));
 }
 
 static void begin_wanted(struct ha_round *r, const struct guest *g)
@@ -134,10 +139,12 @@ static void begin_wanted(struct ha_round *r, const struct guest *g)
 	if (limit)
 		wait_for_others(r, g, limit);
 	else if (node)
-		ha_move(r, g, node, SAY(ha_orderer(g), " wants it"), why);
+		ha_move(r, g, node,
+			g->manager == MANAGER_PACEMAKER ? NOTICE(CAUSE_MOVE_BY_MANAGER)
+							: NOTICE(CAUSE_MOVE_REQUESTED),
+			why);
 	else
-		ha_order_guest(r, CMD_MOVE_REFUSE, g,
-			       SAY("migration refused: it fits on no other node: ", why));
+		ha_order_guest(r, CMD_MOVE_REFUSE, g, NOTICE(MIGRATION_NO_TARGET, why));
 }
 
 void ha_moves_begin(struct ha_round *r)
@@ -168,22 +175,24 @@ void ha_make_room(struct ha_round *r, const struct plan_step *s)
 
 	if (!r->m->disarmed.index && !ha_drains_wait(r, s->from) && !ha_limit(r, s->from, s->to) && ha_may_move(r, s->guest) &&
 	    planner_place(ha_planner(r), s->guest->name, &(struct place_wish){ .only = s->to, .avoid = s->from }, why))
-		ha_move(r, s->guest, s->to, "others need its room", why);
+		ha_move(r, s->guest, s->to, NOTICE(CAUSE_MAKING_ROOM), why);
 	else
 		planner_promise(ha_planner(r), s->guest->name, s->to);
 }
 
-static void stays(struct ha_round *r, const struct guest *g, const char *why)
+static void stays(struct ha_round *r, const struct guest *g, struct notice why)
 {
-	ha_say(r, CMD_MOVE_REFUSE, g,
-	       SAY("stays on ", model_node_name(r->m, g->owner.node),
-		   model_node(r->m, g->owner.node)->shutdown ? ", which is shut down: " : ", which is drained: ", why));
+	const struct node *n = model_node(r->m, g->owner.node);
+	enum event_kind kind =
+		n->shutdown ? EVENT_MIGRATION_SHUTDOWN_BLOCKED : EVENT_MIGRATION_DRAIN_BLOCKED;
+
+	ha_say(r, CMD_MOVE_REFUSE, g, notice_because(NOTICE_OF(kind, n->name), why));
 }
 
 /* No guest returns to a drained node, so its company may stay split: a person has to hear of that. */
 static void gives_up(struct ha_round *r, const struct guest *g)
 {
-	const char *last = miss_last_words(g), *gone = NULL;
+	const char *gone = NULL;
 	guest_company all = { 0 };
 
 	planner_company(ha_planner(r), g->name, &all);
@@ -191,8 +200,7 @@ static void gives_up(struct ha_round *r, const struct guest *g)
 		if (all.v[i]->owner.node && all.v[i]->owner.node != g->owner.node)
 			gone = all.v[i]->name;
 	stays(r, g,
-	      SAY("its migration failed too often", gone ? SAY(", and it is not together with ", gone) : "",
-		  last ? SAY("; the last one ", last) : ""));
+	      notice_because(NOTICE(CAUSE_FAILED_TOO_OFTEN, gone ?: ""), miss_last_failure(g)));
 	vec_free(&all);
 }
 
@@ -246,7 +254,7 @@ static void leave(struct ha_round *r, const struct plan_step *s)
 	char why[MODEL_TEXT_MAX];
 
 	ha_tell_step(r, s, &(struct place_wish){ .avoid = g->owner.node }, why);
-	ha_move(r, g, s->to, ha_why_leaves(r, g).text, why);
+	ha_move(r, g, s->to, ha_why_leaves(r, g), why);
 }
 
 /* In the order of the plan: whoever cannot go yet keeps the room that is meant for him. */
@@ -302,7 +310,7 @@ static void drain_running(struct ha_round *r)
 		if (!can_leave(r, g) || !may_try_any(r, g))
 			continue;
 		planner_tell(ha_planner(r), g->name, &(struct place_wish){ .avoid = g->owner.node }, why);
-		stays(r, g, SAY("it fits on no other node: ", why));
+		stays(r, g, NOTICE(CAUSE_NO_OTHER_NODE, why));
 	}
 	plan_free(&plan);
 	vec_free(&nodes);
@@ -325,7 +333,7 @@ static void drain_other(struct ha_round *r, const struct guest *g)
 
 	if (is_drained(r, g) && g->desired == rests && g->desired != DESIRED_STOPPED &&
 	    !g->operation)
-		stays(r, g, "only a running guest can be migrated");
+		stays(r, g, NOTICE(CAUSE_NOT_RUNNING));
 }
 
 void ha_nodes_drain(struct ha_round *r)

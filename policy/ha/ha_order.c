@@ -26,8 +26,8 @@ static void wait_for(struct ha_round *r, const struct guest *g, const struct rul
 	bool never = rule->until == UNTIL_READY && !first->guest_agent;
 
 	ha_say(r, CMD_GUEST_START, g,
-	       SAY("waits until ", first->name, " is ", rule_until_text(rule->until), " (line ", NUM(rule->line), ")",
-		   never ? "; without a \"guest_agent\" it cannot say so" : ""));
+	       NOTICE(GUEST_WAITING_FOR_GUEST, first->name, rule_until_text(rule->until),
+		      NUM(rule->line), FLAG_IF(never)));
 }
 
 bool ha_delay_for_order(struct ha_round *r, const struct guest *g)

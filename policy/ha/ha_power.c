@@ -13,9 +13,17 @@ static const struct operation *operation_of(const struct ha_round *r, const stru
 	return model_operation(r->m, g->operation);
 }
 
-static void order_stop(struct ha_round *r, const struct guest *g, bool now, const char *reason)
+static void order_stop(struct ha_round *r, const struct guest *g, bool now, struct notice cause)
 {
-	ha_order_guest(r, CMD_GUEST_STOP, g, reason)->stop_now = now;
+	ha_order_guest(r, CMD_GUEST_STOP, g, notice_because(NOTICE(GUEST_STOPPING), cause))
+		->stop_now = now;
+}
+
+/* Nobody has asked for that: something has failed. */
+static void order_kill(struct ha_round *r, const struct guest *g, struct notice cause)
+{
+	ha_order_guest(r, CMD_GUEST_STOP, g, notice_because(NOTICE(GUEST_KILLING), cause))
+		->stop_now = true;
 }
 
 /* A start that hangs has a process, perhaps: it is ended before the guest is tried elsewhere. */
@@ -24,9 +32,9 @@ static void stop_starting(struct ha_round *r, const struct guest *g)
 	const struct operation *op = operation_of(r, g);
 
 	if (g->desired == DESIRED_STOPPED)
-		order_stop(r, g, true, "stopped before it ran");
+		order_stop(r, g, true, NOTICE(CAUSE_STOPPED_EARLY));
 	else if (op && ha_wait_for_deadline(r, op))
-		order_stop(r, g, true, "the start takes too long: it is ended");
+		order_kill(r, g, NOTICE(CAUSE_START_TIMEOUT));
 }
 
 static void stop_standing(struct ha_round *r, const struct guest *g)
@@ -34,9 +42,12 @@ static void stop_standing(struct ha_round *r, const struct guest *g)
 	if (!ha_is_to_stop(r, g) || (g->saving && !g->stop_now) || ha_stops_later(r, g))
 		return;
 	if (g->desired == DESIRED_STOPPED)
-		order_stop(r, g, g->stop_now, SAY(ha_orderer(g), " wants it stopped", g->stop_now ? " at once" : ""));
+		order_stop(r, g, g->stop_now,
+			   NOTICE_OF(g->manager == MANAGER_PACEMAKER ? EVENT_CAUSE_STOP_BY_MANAGER
+								     : EVENT_CAUSE_STOP_REQUESTED,
+				     FLAG_IF(g->stop_now)));
 	else
-		order_stop(r, g, false, ha_why_leaves(r, g).text);
+		order_stop(r, g, false, ha_why_leaves(r, g));
 }
 
 /*
@@ -49,15 +60,14 @@ static void stop_stopping(struct ha_round *r, const struct guest *g)
 	const char *host = model_node_name(r->m, g->owner.node);
 
 	if (!op)
-		order_stop(r, g, true, "the stop failed: it is ended");
+		order_kill(r, g, NOTICE(CAUSE_STOP_FAILED));
 	else if (op->kind == OP_STOP && g->desired == DESIRED_STOPPED && g->stop_now)
-		order_stop(r, g, true, "a person wants it stopped at once");
+		order_stop(r, g, true, NOTICE(CAUSE_STOP_REQUESTED, FLAG_IF(true)));
 	else if (op->kind == OP_STOP && ha_wait_for_deadline(r, op))
-		order_stop(r, g, true, "it did not stop in time: it is ended");
+		order_kill(r, g, NOTICE(CAUSE_STOP_TIMEOUT));
 	else if (op->kind == OP_KILL && ha_wait_for_deadline(r, op))
-		order_stop(r, g, true,
-			   SAY("its process does not end: look at ", host,
-			       ", or say: domus node fence ", host));
+		ha_order_guest(r, CMD_GUEST_STOP, g, NOTICE(GUEST_KILL_FAILED, host))->stop_now =
+			true;
 }
 
 /*
@@ -70,7 +80,7 @@ static void stop_migrating(struct ha_round *r, const struct guest *g)
 	bool alone = g->move.phase == MOVE_CANCELLING || g->move.phase == MOVE_ACTIVATING;
 
 	if (alone && op && ha_wait_for_deadline(r, op))
-		order_stop(r, g, true, "it does not go on after its migration: it is ended");
+		order_kill(r, g, NOTICE(CAUSE_STUCK_AFTER_MIGRATION));
 }
 
 void ha_guests_stop(struct ha_round *r)
@@ -86,13 +96,13 @@ void ha_guests_stop(struct ha_round *r)
 static void pause(struct ha_round *r, const struct guest *g)
 {
 	if (g->desired == DESIRED_PAUSED && !g->operation && !ha_is_to_stop(r, g))
-		ha_order_guest(r, CMD_GUEST_PAUSE, g, "a person wants it paused");
+		ha_order_guest(r, CMD_GUEST_PAUSE, g, NOTICE(GUEST_PAUSING));
 }
 
 static void resume(struct ha_round *r, const struct guest *g)
 {
 	if (g->desired == DESIRED_RUNNING && !g->operation && !ha_is_to_stop(r, g) && ha_wait_until(r, g->resume_retry_us))
-		ha_order_guest(r, CMD_GUEST_RESUME, g, "it is paused and wanted running");
+		ha_order_guest(r, CMD_GUEST_RESUME, g, NOTICE(GUEST_RESUMING));
 }
 
 void ha_guests_pause(struct ha_round *r)
@@ -154,13 +164,14 @@ static void start(struct ha_round *r, const struct plan_step *s)
 
 	vec_push(&r->starts, s->to);
 	ha_tell_step(r, s, &(struct place_wish){ .only = g->wanted_node == s->to ? s->to : 0 }, why);
-	ha_order_at(r, CMD_GUEST_START, g, s->to, SAY("on ", model_node_name(r->m, s->to), s->unfit ? ", for want of a better one (" : " (", why, ")"));
+	ha_order_at(r, CMD_GUEST_START, g, s->to,
+		    NOTICE(GUEST_STARTING, model_node_name(r->m, s->to), FLAG_IF(s->unfit), why));
 }
 
 static void wait_for_room(struct ha_round *r, const struct plan_step *s)
 {
 	ha_say(r, CMD_GUEST_START, s->guest,
-	       SAY("waits for room on ", model_node_name(r->m, s->to), ", which others are leaving"));
+	       NOTICE(GUEST_WAITING_FOR_ROOM, model_node_name(r->m, s->to)));
 }
 
 /* There may be room for who waits when another one can be moved again. */
@@ -176,22 +187,23 @@ static void look_again_for_room(struct ha_round *r)
 
 static void wait_for_node(struct ha_round *r, const struct guest *g)
 {
-	const char *last = guest_last_reason(g);
 	char why[MODEL_TEXT_MAX];
 
 	planner_tell(ha_planner(r), g->name, &(struct place_wish){ .only = g->wanted_node }, why);
 	if (shutdown_is_awaited(r->m, g->wanted_node)) {
-		ha_say(r, CMD_GUEST_START, g, SAY("waits for ", model_node_name(r->m, g->wanted_node), ", which is shut down"));
+		ha_say(r, CMD_GUEST_START, g,
+		       NOTICE(GUEST_WAITING_FOR_BOOT, model_node_name(r->m, g->wanted_node)));
 		return;
 	}
 	if (g->state == GUEST_RECOVERING && failed_everywhere(r, g) && !await_retries(r, g)) {
 		ha_order_guest(r, CMD_GUEST_HOLD, g,
-			       SAY("given up, 'domus guest start ", g->name, "' tries anew; ", *last ? "the last: " : "", last, *last ? "; " : "", why));
+			       notice_because(NOTICE(GUEST_HELD, g->name, why),
+					      notice_load(guest_last_reason(g))));
 		return;
 	}
 	ha_look_again_at(r, place_forgets_at(r->m->rules, g, r->now));
 	look_again_for_room(r);
-	ha_say(r, CMD_GUEST_START, g, SAY("waits for a node: ", why));
+	ha_say(r, CMD_GUEST_START, g, NOTICE(GUEST_WAITING_FOR_NODE, why));
 }
 
 /* Sends the guest's company to a node on which the guest can start too. False when there is no such node. */
@@ -201,8 +213,8 @@ static bool move_company_for(struct ha_round *r, const struct guest *g)
 
 	if (!node)
 		return false;
-	ha_move_company(r, g, node, SAY("it must be together with ", g->name, ", which cannot start here"));
-	ha_say(r, CMD_GUEST_START, g, SAY("waits until the guests that it must be together with go to ", model_node_name(r->m, node)));
+	ha_move_company(r, g, node, NOTICE(CAUSE_GROUP_CANNOT_START, g->name));
+	ha_say(r, CMD_GUEST_START, g, NOTICE(GUEST_WAITING_FOR_GROUP, model_node_name(r->m, node)));
 	return true;
 }
 
@@ -211,7 +223,7 @@ static bool delay_while_disarmed(struct ha_round *r, const struct guest *g)
 {
 	if (!r->m->disarmed.index || g->state != GUEST_RECOVERING)
 		return false;
-	ha_say(r, CMD_GUEST_START, g, "waits: the cluster is disarmed (domus arm)");
+	ha_say(r, CMD_GUEST_START, g, NOTICE(GUEST_WAITING_FOR_ARM));
 	return true;
 }
 
@@ -222,7 +234,8 @@ static bool delay_for_volume(struct ha_round *r, const struct guest *g)
 
 	if (v)
 		ha_say(r, CMD_GUEST_START, g,
-		       SAY("waits for volume ", v->pool, "/", v->name, ": ", v->task ? op_kind_text(v->task->kind) : "it is being copied"));
+		       NOTICE(GUEST_WAITING_FOR_VOLUME, v->pool, v->name,
+			      v->task ? op_kind_text(v->task->kind) : "it is being copied"));
 	return v;
 }
 
@@ -244,7 +257,7 @@ static void take_step(struct ha_round *r, const struct plan_step *s)
 		planner_promise(ha_planner(r), s->guest->name, s->to);
 	} else if (r->queued || !bears_start(r, s->to)) {
 		r->queued = true;
-		ha_say(r, CMD_GUEST_START, s->guest, "waits for its turn: other guests are starting");
+		ha_say(r, CMD_GUEST_START, s->guest, NOTICE(GUEST_WAITING_FOR_TURN));
 		planner_promise(ha_planner(r), s->guest->name, s->to);
 	} else {
 		start(r, s);

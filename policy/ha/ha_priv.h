@@ -51,17 +51,18 @@ struct planner *ha_planner(struct ha_round *r);
 /* Its fencing is among what this round orders. */
 bool ha_fenced_now(const struct ha_round *r, uint32_t node);
 
-struct command *ha_order(struct ha_round *r, enum command_kind kind, const char *reason);
+/* @reason is the event that the command leaves; of one that leaves none, any EVENT_TEXT. */
+struct command *ha_order(struct ha_round *r, enum command_kind kind, struct notice reason);
 /* About a guest or a node; it holds only while that record is as it is now. */
 struct command *ha_order_guest(struct ha_round *r, enum command_kind kind, const struct guest *g,
-			       const char *reason);
+			       struct notice reason);
 struct command *ha_order_node(struct ha_round *r, enum command_kind kind, const struct node *n,
-			      const char *reason);
+			      struct notice reason);
 /* Grants: at that node, in its present life; its memory is taken from now on. */
 void ha_order_at(struct ha_round *r, enum command_kind kind, const struct guest *g, uint32_t node,
-		 const char *reason);
+		 struct notice reason);
 /* Only notes a reason; not again while it is the newest. */
-void ha_say(struct ha_round *r, enum command_kind kind, const struct guest *g, const char *reason);
+void ha_say(struct ha_round *r, enum command_kind kind, const struct guest *g, struct notice reason);
 
 /* Has the next round begin at @when at the latest, if that is still to come. */
 void ha_look_again_at(struct ha_round *r, int64_t when);
@@ -76,11 +77,6 @@ bool ha_executor_gone(const struct ha_round *r, const struct operation *op);
 typedef void ha_guest_fn(struct ha_round *r, const struct guest *g);
 void ha_each_guest(struct ha_round *r, enum guest_state state, ha_guest_fn *fn);
 
-static inline const char *ha_orderer(const struct guest *g)
-{
-	return g->manager == MANAGER_PACEMAKER ? "its last order" : "a person";
-}
-
 /* An arbiter that owns a guest was none when it came to it. */
 bool ha_gives_away(const struct node *n);
 /* Whether a migration of it could begin now. */
@@ -88,12 +84,12 @@ bool ha_may_move(const struct ha_round *r, const struct guest *g);
 /* How nodes stand for who takes this step. */
 void ha_tell_step(struct ha_round *r, const struct plan_step *s, const struct place_wish *wish, char ret_why[MODEL_TEXT_MAX]);
 /* Begins one, unless a rule lets it wait; @what is the cause, @why how the nodes stand ("": not told). */
-void ha_move(struct ha_round *r, const struct guest *g, uint32_t node, const char *what, const char *why);
+void ha_move(struct ha_round *r, const struct guest *g, uint32_t node, struct notice what, const char *why);
 /*
  * Begins the migrations of @g's company to @node, if all of its guests can go now. Guests that a limit holds back follow later (plan_obey). False:
  * none was begun.
  */
-bool ha_move_company(struct ha_round *r, const struct guest *g, uint32_t node, const char *what);
+bool ha_move_company(struct ha_round *r, const struct guest *g, uint32_t node, struct notice what);
 /* Begins one failback, if a rule asks for one now (ha_failback.c). */
 bool ha_fail_back(struct ha_round *r);
 /* Whether a migration of a plan may begin: few do at once, but who belongs together goes together. @last: the last step that was begun, or NULL. */
@@ -112,14 +108,14 @@ uint32_t ha_limit(struct ha_round *r, uint32_t from, uint32_t to);
 bool ha_drains_wait(struct ha_round *r, uint32_t from);
 
 /* "n1 is drained", and by which rule if a rule says so. */
-struct line ha_why_drained(struct ha_round *r, const struct node *n);
+struct notice ha_why_drained(struct ha_round *r, const struct node *n);
 
 /* Notes that a rule lets the guest start only after another one, which has not come so far. False when no rule delays it. */
 bool ha_delay_for_order(struct ha_round *r, const struct guest *g);
 /* A person wants it stopped, or its node is shut down and does not let it migrate. */
 bool ha_is_to_stop(const struct ha_round *r, const struct guest *g);
 /* "n1 is drained", "n1 is shut down (line 3)" */
-struct line ha_why_leaves(struct ha_round *r, const struct guest *g);
+struct notice ha_why_leaves(struct ha_round *r, const struct guest *g);
 /* Others that need it are to stop too, and first. */
 bool ha_stops_later(const struct ha_round *r, const struct guest *g);
 

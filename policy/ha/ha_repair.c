@@ -64,19 +64,28 @@ static const struct node *pick_executor(const struct ha_round *r, const struct n
 	return n ? n : pick_among(r, victim, true);
 }
 
+static struct notice why_fence(const struct ha_round *r, const struct node *n)
+{
+	if (n->fence_wanted)
+		return NOTICE(CAUSE_FENCE_REQUESTED);
+	if (n->silent)
+		return NOTICE(CAUSE_AGENT_SILENT);
+	if (n->state == NODE_AWAY)
+		return NOTICE(CAUSE_AGENT_AWAY);
+	return node_owns_any(r->m, n) ? NOTICE(CAUSE_LOST_WITH_GUESTS)
+				      : NOTICE(CAUSE_LOST_WITH_VOLUME_WORK);
+}
+
 static void fence(struct ha_round *r, const struct node *n)
 {
 	const struct node *executor = pick_executor(r, n);
-	const char *why = n->fence_wanted         ? "a person wants it"
-			  : n->silent             ? "its agent is silent"
-			  : n->state == NODE_AWAY ? "its agent does not come back"
-			  : node_owns_any(r->m, n) ? "it is lost and owns guests"
-						   : "it is lost and worked at a volume";
+	struct command *c;
 
 	if (!executor)
 		return;
-	ha_order_node(r, CMD_FENCE, n, SAY("is being fenced by ", executor->name, ": ", why))
-		->executor = executor->id;
+	c = ha_order_node(r, CMD_FENCE, n,
+			  notice_because(NOTICE(FENCE_STARTED, executor->name), why_fence(r, n)));
+	c->executor = executor->id;
 	vec_push(&r->fenced, n->id);
 }
 
@@ -90,27 +99,28 @@ void ha_fence_lost(struct ha_round *r)
 			fence(r, n);
 }
 
-static const char *why_drop_fence(struct ha_round *r, const struct operation *op)
+static struct notice why_drop_fence(struct ha_round *r, const struct operation *op)
 {
 	if (ha_executor_gone(r, op))
-		return "the node that was to fence it has gone: another one tries";
-	return ha_wait_for_deadline(r, op) ? "fencing took too long: another node tries" : NULL;
+		return NOTICE(FENCE_EXECUTOR_LOST);
+	return ha_wait_for_deadline(r, op) ? NOTICE(FENCE_TIMED_OUT) : NO_NOTICE;
 }
 
 /* Its guest's process is known and stays: only the order is taken back. */
-static const char *why_drop_order(struct ha_round *r, const struct operation *op)
+static struct notice why_drop_order(struct ha_round *r, const struct operation *op)
 {
 	const struct guest *g = model_guest(r->m, op->guest);
 	bool stops = g && g->desired == DESIRED_STOPPED; /* which takes its place anyway */
 
-	return !stops && g && g->state != GUEST_LOST && ha_wait_for_deadline(r, op) ? "it took too long"
-									  : NULL;
+	return !stops && g && g->state != GUEST_LOST && ha_wait_for_deadline(r, op)
+		       ? NOTICE(TEXT, "it took too long")
+		       : NO_NOTICE;
 }
 
 void ha_operations_drop(struct ha_round *r)
 {
-	static const char *(*const why_drop[OP_KIND_MAX])(struct ha_round *,
-							  const struct operation *) = {
+	static struct notice (*const why_drop[OP_KIND_MAX])(struct ha_round *,
+							    const struct operation *) = {
 		[OP_FENCE] = why_drop_fence,
 		[OP_PAUSE] = why_drop_order,
 		[OP_RESUME] = why_drop_order,
@@ -120,9 +130,9 @@ void ha_operations_drop(struct ha_round *r)
 	const struct operation *op;
 
 	while ((op = map_next(r->m->operations, &it))) {
-		const char *why = why_drop[op->kind] ? why_drop[op->kind](r, op) : NULL;
+		struct notice why = why_drop[op->kind] ? why_drop[op->kind](r, op) : NO_NOTICE;
 
-		if (why)
+		if (notice_kind(why) != EVENT_KIND_INVALID)
 			ha_order(r, CMD_OPERATION_DROP, why)->operation = op->id;
 	}
 }
@@ -142,7 +152,8 @@ void ha_volumes_repeat(struct ha_round *r)
 
 		if (!goes_on && (v->operation || !again[v->state] || !volume_worker(r->m, v)))
 			continue;
-		c = ha_order(r, goes_on ? CMD_VOLUME_AGAIN : again[v->state], "its node has gone: another one goes on");
+		c = ha_order(r, goes_on ? CMD_VOLUME_AGAIN : again[v->state],
+			     NOTICE(TEXT, "its node has gone: another one goes on"));
 		STRCPY(c->pool, v->pool);
 		STRCPY(c->name, v->name);
 		c->size = v->size;

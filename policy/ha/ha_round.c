@@ -18,17 +18,17 @@ struct planner *ha_planner(struct ha_round *r)
 	return r->planner;
 }
 
-struct command *ha_order(struct ha_round *r, enum command_kind kind, const char *reason)
+struct command *ha_order(struct ha_round *r, enum command_kind kind, struct notice reason)
 {
 	struct command *c = vec_add(&r->out->commands);
 
 	c->kind = kind;
-	STRCPY(c->reason, reason);
+	STRCPY(c->reason, notice_store(r->m->level, reason).text);
 	return c;
 }
 
 struct command *ha_order_guest(struct ha_round *r, enum command_kind kind, const struct guest *g,
-			       const char *reason)
+			       struct notice reason)
 {
 	struct command *c = ha_order(r, kind, reason);
 	struct command_read *read = &c->reads[c->n_reads++];
@@ -41,7 +41,7 @@ struct command *ha_order_guest(struct ha_round *r, enum command_kind kind, const
 }
 
 struct command *ha_order_node(struct ha_round *r, enum command_kind kind, const struct node *n,
-			      const char *reason)
+			      struct notice reason)
 {
 	struct command *c = ha_order(r, kind, reason);
 
@@ -54,7 +54,7 @@ struct command *ha_order_node(struct ha_round *r, enum command_kind kind, const 
 }
 
 void ha_order_at(struct ha_round *r, enum command_kind kind, const struct guest *g, uint32_t node,
-		 const char *reason)
+		 struct notice reason)
 {
 	struct command *c = ha_order_guest(r, kind, g, reason);
 
@@ -63,9 +63,9 @@ void ha_order_at(struct ha_round *r, enum command_kind kind, const struct guest 
 	planner_promise(ha_planner(r), g->name, node);
 }
 
-void ha_say(struct ha_round *r, enum command_kind kind, const struct guest *g, const char *reason)
+void ha_say(struct ha_round *r, enum command_kind kind, const struct guest *g, struct notice reason)
 {
-	if (g->reasons.n && !strcmp(g->reasons.v[g->reasons.n - 1].text, reason))
+	if (!strcmp(guest_last_reason(g), notice_store(r->m->level, reason).text))
 		return;
 	ha_order_guest(r, kind, g, reason);
 }

@@ -42,21 +42,24 @@ static struct say ask_rules(struct ha_round *r, const struct node *n)
 	return say;
 }
 
-struct line ha_why_drained(struct ha_round *r, const struct node *n)
+struct notice ha_why_drained(struct ha_round *r, const struct node *n)
 {
 	struct say say = n->ruled && !n->drain ? ask_rules(r, n) : (struct say){ 0 };
 
 	if (!say.rule)
-		return line_join((const char *const[]){ n->name, " is drained", NULL });
-	return line_join((const char *const[]){ n->name, say.rule->kind == RULE_DRAIN ? " is drained, line " : " is evacuated, line ",
-						NUM(say.rule->line), NULL });
+		return NOTICE(CAUSE_NODE_DRAINED, n->name, "");
+	return NOTICE_OF(say.rule->kind == RULE_DRAIN ? EVENT_CAUSE_NODE_DRAINED
+						      : EVENT_CAUSE_NODE_EVACUATED,
+			 n->name, NUM(say.rule->line));
 }
 
 static void put(struct ha_round *r, const struct node *n, const struct rule *rule)
 {
-	const char *what = rule && rule->kind == RULE_DRAIN ? "to be drained, by line " : "to be evacuated, by line ";
+	enum event_kind kind = rule && rule->kind == RULE_DRAIN ? EVENT_NODE_DRAINED_BY_RULE
+								: EVENT_NODE_EVACUATED_BY_RULE;
 
-	ha_order_node(r, CMD_NODE_RULED, n, rule ? SAY(what, NUM(rule->line)) : "takes guests again: no rule is against it any more")
+	ha_order_node(r, CMD_NODE_RULED, n,
+		      rule ? NOTICE_OF(kind, NUM(rule->line)) : NOTICE(NODE_ACTIVATED_BY_RULE))
 		->ok = rule != NULL;
 }
 
@@ -74,7 +77,9 @@ static bool follow(struct ha_round *r, const struct node *n)
 		return true;
 	}
 	if (differs != (n->doubt_us != 0))
-		ha_order_node(r, CMD_NODE_DOUBT, n, differs ? "the rules say something else of it now" : "the rules say the same of it again")
+		ha_order_node(r, CMD_NODE_DOUBT, n,
+			      NOTICE(TEXT, differs ? "the rules say something else of it now"
+						   : "the rules say the same of it again"))
 			->ok = differs;
 	return false;
 }

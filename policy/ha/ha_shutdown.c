@@ -11,16 +11,13 @@ bool ha_is_to_stop(const struct ha_round *r, const struct guest *g)
 	       (r->shuts_down && g->manager != MANAGER_PACEMAKER && shutdown_stops(r->m, g));
 }
 
-struct line ha_why_leaves(struct ha_round *r, const struct guest *g)
+struct notice ha_why_leaves(struct ha_round *r, const struct guest *g)
 {
 	const struct node *n = model_node(r->m, g->owner.node);
-	struct line why;
 	uint32_t line;
 
 	if (!n->shutdown)
 		return ha_why_drained(r, n);
 	shutdown_then(r->m, n, &line);
-	STRCPY(why.text, SAY(n->name, " is shut down", line ? " (line " : "", line ? NUM(line) : "",
-			     line ? ")" : ""));
-	return why;
+	return NOTICE(CAUSE_NODE_SHUT_DOWN, n->name, line ? NUM(line) : "");
 }

@@ -11,14 +11,22 @@
 
 typedef void step_fn(struct ha_round *r, const struct update_host *h, const struct node *n);
 
+/* @detail is the field of the step's event. HOST_WAITING has no event: there it is what the host waits for. */
 static void order_step(struct ha_round *r, const struct node *n, enum host_step step,
-		       const char *why)
+		       const char *detail)
 {
-	bool waits_on = step == update_present(&r->m->update)->step;
+	static const enum event_kind kinds[HOST_STEP_MAX] = {
+		[HOST_WAITING] = EVENT_TEXT,
+		[HOST_EMPTYING] = EVENT_UPDATE_DRAINING,
+		[HOST_INSTALLING] = EVENT_UPDATE_INSTALLING,
+		[HOST_REBOOTING] = EVENT_UPDATE_REBOOTING,
+		[HOST_FILLING] = EVENT_UPDATE_REFILLING,
+		[HOST_DONE] = EVENT_UPDATE_NODE_DONE,
+	};
+	bool begins_waiting = step == HOST_WAITING && step != update_present(&r->m->update)->step;
 	struct command *c = ha_order_node(
 		r, CMD_UPDATE_STEP, n,
-		waits_on ? why
-			 : SAY("update: it ", update_step_words(step), why[0] ? ": " : "", why));
+		NOTICE_OF(kinds[step], begins_waiting ? update_step_words(step) : detail));
 
 	c->epoch = r->m->update.revision;
 	c->step = step;
@@ -27,8 +35,8 @@ static void order_step(struct ha_round *r, const struct node *n, enum host_step 
 /* @trouble "": the update is done. */
 static void order_end(struct ha_round *r, const char *trouble)
 {
-	struct command *c =
-		ha_order(r, CMD_UPDATE_END, trouble[0] ? trouble : "nothing is left to do");
+	struct command *c = ha_order(r, CMD_UPDATE_END,
+				     NOTICE(TEXT, trouble[0] ? trouble : "nothing is left to do"));
 
 	c->epoch = r->m->update.revision;
 	c->ok = !trouble[0];
@@ -162,7 +170,7 @@ static bool bring_back(struct ha_round *r, const struct guest *g, const struct n
 	const struct place_wish back = { .only = n->id, .avoid = g->owner.node };
 
 	return ha_may_move(r, g) && planner_place_company(ha_planner(r), g->name, &back, NULL) &&
-	       ha_move_company(r, g, n->id, "it returns after the update");
+	       ha_move_company(r, g, n->id, NOTICE(CAUSE_UPDATE_OVER));
 }
 
 /* A failed return is trouble: the new packages may be unable to run guests. */
@@ -191,8 +199,7 @@ static void fill(struct ha_round *r, const struct update_host *h, const struct n
 		left++;
 	}
 	if (!ha_moves(r))
-		order_step(r, n, HOST_DONE,
-			   left ? SAY(NUM(left), " of its guests cannot return now") : "");
+		order_step(r, n, HOST_DONE, left ? NUM(left) : "");
 }
 
 static bool any_obstacle(struct ha_round *r, struct obstacle *ret)

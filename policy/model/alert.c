@@ -2,7 +2,7 @@
  * Mailboxes: the limit against floods, the pauses between tries, and which node sends. */
 #include "policy/alert.h"
 
-#include "policy/text.h"
+#include "policy/notice.h"
 
 #define PAUSE_MAX_US (300 * US_PER_S)
 
@@ -35,10 +35,17 @@ static const char *const alert_kind_names[ALERT_KIND_MAX] = {
 };
 TABLE_DEFINE(alert_kind, enum alert_kind, ALERT_KIND_MAX)
 
+/* @outer with the cause @stored, in the same form as that. */
+static struct line quote(struct notice outer, const char *stored)
+{
+	return notice_store(notice_is_typed(stored) ? NOTICE_LEVEL : 0,
+			    notice_because(outer, notice_load(stored)));
+}
+
 static void leave_out(struct mailbox *box, const struct alert *a)
 {
 	box->left_out++;
-	STRCPY(box->last_left, SAY(a->subject, ": ", a->text));
+	STRCPY(box->last_left, quote(NOTICE(CAUSE_ABOUT, a->subject), a->text).text);
 }
 
 /* Each kind has its own limit: a guest that crashes all the time must not hide a lost node. */
@@ -88,8 +95,7 @@ void mailbox_sum_up(struct mailbox *box, int64_t now_us)
 
 	if (!mailbox_owes_sum(box, now_us))
 		return;
-	STRCPY(sum.text, SAY(NUM(box->left_out),
-			     " left out, see domus events; the last was: ", box->last_left));
+	STRCPY(sum.text, quote(NOTICE(CAUSE_LEFT_OUT, NUM(box->left_out)), box->last_left).text);
 	box->left_out = 0;
 	mailbox_put(box, sum);
 }

@@ -4,6 +4,7 @@
 
 #include "policy/copies.h"
 #include "policy/lang/lang.h"
+#include "policy/notice.h"
 #include "policy/records.h"
 #include "policy/rows.h"
 
@@ -130,6 +131,9 @@ static const struct field command_rows[] = {
 	ROW(114, BOOL, command, only_new, .since = 9),
 	ROW(115, ID, command, key, .since = 9),
 	ROW(116, ID, command, key_sum, .since = 9),
+	ENUM(117, command, actor.type, ACTOR_TYPE_MAX, actor_type_text, .since = 9),
+	ROW(118, U32, command, actor.node, .since = 9),
+	TEXT(119, command, actor.name, .since = 9),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 
@@ -168,6 +172,7 @@ uint32_t command_level(const struct command *c)
 		c->guest ? record_level(&guest_record, c->guest) : 0,
 		c->guest ? c->guest->spec_level : 0,
 		c->policy ? policy_level(c->policy) : 0,
+		notice_is_typed(c->reason) || (c->kind == CMD_NOTE && notice_is_typed(c->text)) ? NOTICE_LEVEL : 0,
 		is_new_pool(c) ? 4 : 0,
 		c->kind == CMD_POOL_DEFINE && !strcmp(c->detail, COPIES_BACKEND) ? 6 : 0,
 		c->kind == CMD_REPORT_ENDED && c->cause == END_NODE_DOWN ? 5 : 0,
@@ -178,6 +183,15 @@ uint32_t command_level(const struct command *c)
 		if (levels[i] > level)
 			level = levels[i];
 	return level;
+}
+
+void command_sign(struct command *c, uint32_t level, const char *user, uint32_t node, const char *node_name)
+{
+	STRCPY(c->reason, SAY("ordered by ", user ?: "Pacemaker", " on ", node_name));
+	if (level < NOTICE_LEVEL)
+		return;
+	c->actor = (struct actor){ .type = user ? ACTOR_USER : ACTOR_PACEMAKER, .node = node };
+	STRCPY(c->actor.name, user ?: "");
 }
 
 static bool is_named(const char *fields, const char *key)

@@ -3,9 +3,7 @@
 #include "policy/misses.h"
 
 #include "base/mono.h"
-#include "policy/text.h"
-
-#include <string.h>
+#include "policy/level8.h"
 
 #define FIRST_US (600 * US_PER_S)
 #define MOST_US  (86400 * US_PER_S)
@@ -59,17 +57,20 @@ void miss_forget(struct guest *g, uint32_t node)
 			vec_remove(&g->misses, i);
 }
 
-const char *miss_last_words(const struct guest *g)
+static struct notice failure_in(const char *reason, const char *guest)
 {
-	const struct line start =
-		line_join((const char *const[]){ "migration of ", g->name, " ", NULL });
+	const struct notice what = notice_load(reason), cause = notice_cause(what);
 
-	for (size_t i = g->reasons.n; i-- > 0;) {
-		const char *found = strstr(g->reasons.v[i].text, start.text);
+	if (notice_kind(what) == EVENT_TEXT)
+		return notice_load(level8_failed_migration(reason, guest) ?: "");
+	return notice_kind(cause) == EVENT_CAUSE_MIGRATION_FAILED ? cause : NO_NOTICE;
+}
 
-		/* A refusal that quotes these words is not their source. */
-		if (found && !strstr(g->reasons.v[i].text, "too often"))
-			return found + strlen(start.text);
-	}
-	return NULL;
+struct notice miss_last_failure(const struct guest *g)
+{
+	struct notice found = NO_NOTICE;
+
+	for (size_t i = g->reasons.n; i-- > 0 && notice_kind(found) == EVENT_KIND_INVALID;)
+		found = failure_in(g->reasons.v[i].body.notice, g->name);
+	return found;
 }

@@ -46,7 +46,8 @@ struct alert {
 	int64_t time_us;
 	uint64_t index;
 	uint32_t node; /* of a test: the node that is to send it */
-	char subject[MODEL_NAME_MAX], text[MODEL_TEXT_MAX];
+	char subject[MODEL_NAME_MAX];
+	char text[MODEL_TEXT_MAX]; /* of notice_store */
 };
 
 enum downtime_kind { DOWNTIME_NONE, DOWNTIME_DOWN, DOWNTIME_UNREADY, DOWNTIME_KIND_MAX };

@@ -93,9 +93,26 @@ static const struct field miss_rows[] = {
 };
 static const struct record_type miss_record = RECORD(move_miss, miss_rows);
 
+/* Rows of a struct event_body. Their keys lack the "body.": "text" is in the digests of all levels. */
+#define BODY(number_, type_, owner, member, key_, ...) \
+	{ \
+		.number = number_, .type = FIELD_##type_, .key = key_, \
+		.offset = offsetof(struct owner, body.member), __VA_ARGS__ \
+	}
+#define BODY_TEXT(number, owner, member, key, ...) \
+	BODY(number, TEXT, owner, member, key, .max = sizeof(((struct event_body *)0)->member), \
+	     __VA_ARGS__)
+#define BODY_ACTOR(owner) \
+	BODY_TEXT(160, owner, actor.name, "actor.name", .since = 9), \
+		BODY(161, U32, owner, actor.node, "actor.node", .since = 9), \
+		BODY(162, ENUM, owner, actor.type, "actor.type", .max = ACTOR_TYPE_MAX, \
+		     .word = actor_type_text, .since = 9)
+
 static const struct field reason_rows[] = {
+	BODY_ACTOR(reason),
 	ROW(1, U64, reason, index, ALWAYS),
-	TEXT(3, reason, text, ALWAYS),
+	BODY_TEXT(163, reason, state, "state", .since = 9),
+	BODY_TEXT(3, reason, notice, "text", ALWAYS),
 	ROW(2, I64, reason, time_us, ALWAYS),
 };
 static const struct record_type reason_record = RECORD(reason, reason_rows);
@@ -601,12 +618,14 @@ static const struct record_type template_record = RECORD(guest_template, templat
 /* ---- the model ---- */
 
 static const struct field event_rows[] = {
+	BODY_ACTOR(event),
 	ROW(150, I64, event, first_us, .since = 5),
 	ROW(2, U64, event, index, ALWAYS),
 	ROW(151, U32, event, repeats, .since = 5),
 	ROW(1, U64, event, seq, ALWAYS),
+	BODY_TEXT(163, event, state, "state", .since = 9),
 	TEXT(4, event, subject, ALWAYS),
-	TEXT(5, event, text, ALWAYS),
+	BODY_TEXT(5, event, notice, "text", ALWAYS),
 	ROW(3, I64, event, time_us, ALWAYS),
 };
 static const struct record_type event_record = RECORD(event, event_rows);

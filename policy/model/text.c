@@ -4,8 +4,7 @@
 
 #include <string.h>
 
-/* Where @text, of @len bytes, may be cut at or before @limit: not inside a UTF-8 character. */
-static size_t cut_at(const char *text, size_t len, size_t limit)
+size_t line_cut_at(const char *text, size_t len, size_t limit)
 {
 	if (len <= limit)
 		return len;
@@ -22,7 +21,7 @@ struct line line_join(const char *const *parts)
 
 	for (; *parts; parts++)
 		buf_str(&all, *parts);
-	len = cut_at(buf_cstr(&all), all.len, sizeof(line.text) - 1);
+	len = line_cut_at(buf_cstr(&all), all.len, sizeof(line.text) - 1);
 	memcpy(line.text, buf_cstr(&all), len);
 	buf_free(&all);
 	for (char *p = line.text; *p; p++)

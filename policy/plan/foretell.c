@@ -2,6 +2,7 @@
  * Futures with and without what is assumed: what makes the difference is told. */
 #include "foretell_priv.h"
 
+#include "policy/events.h"
 #include "policy/sites.h"
 #include "policy/text.h"
 
@@ -134,7 +135,9 @@ static void note_after(struct play *p)
 		else if (now->state == GUEST_LOST && lies_on_its_node(p->m, now))
 			STRCPY(f->why, SAY("only ", model_node_name(p->m, now->owner.node), " reaches its disks: it waits for that node"));
 		else if (now->reasons.n)
-			STRCPY(f->why, now->reasons.v[now->reasons.n - 1].text);
+			STRCPY(f->why,
+			       SAY(event_sentence(p->m, &now->reasons.v[now->reasons.n - 1].body)
+					   .text));
 	}
 	p->out->ends_us = p->done_us - p->began_us;
 }

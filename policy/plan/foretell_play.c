@@ -8,6 +8,7 @@
 #include "policy/rule.h"
 #include "policy/text.h"
 #include "policy/guard.h"
+#include "policy/level8.h"
 
 #include <string.h>
 
@@ -45,6 +46,23 @@ static uint64_t mix(uint64_t sum, const char *text)
 	return sum;
 }
 
+static struct line cause_of(const struct model *m, const struct foretold_step *s, struct notice why)
+{
+	const char *from = s->kind == CMD_MOVE_BEGIN ? model_node_name(m, s->from) : NULL;
+	enum event_kind kind = notice_kind(why);
+
+	if (kind == EVENT_GUEST_STARTING)
+		return LINE(
+			notice_fill("[as a last resort {last_resort}]({ratings})", why, "").text);
+	if (kind == EVENT_MIGRATION_STARTED)
+		return LINE(notice_fill("{cause}[ ({ratings})]", why,
+					notice_sentence(notice_cause(why)).text)
+				    .text);
+	if (from || s->kind == CMD_GUEST_START)
+		return LINE(level8_without_nodes(s->why, from, model_node_name(m, s->to)));
+	return LINE(s->why);
+}
+
 static void add_step(struct play *p, const struct command *c)
 {
 	struct foretold_step *s = vec_add(&p->out->steps);
@@ -57,7 +75,8 @@ static void add_step(struct play *p, const struct command *c)
 	STRCPY(s->subject, g ? c->name : model_node_name(p->m, c->node));
 	s->from = g ? g->owner.node : 0;
 	s->to = g ? c->node : 0;
-	STRCPY(s->why, c->reason);
+	STRCPY(s->why, SAY(notice_sentence(notice_load(c->reason)).text));
+	STRCPY(s->cause, cause_of(p->m, s, notice_load(c->reason)).text);
 	p->out->sum = mix(mix(mix(p->out->sum, command_kind_text(c->kind)), s->subject), NUM(s->to));
 }
 

@@ -57,7 +57,7 @@ static void add_node(struct model *m, uint32_t id)
 	n->cpus = 64;
 	snprintf(n->fence_agent, sizeof(n->fence_agent), "fence_ipmilan");
 	map_put_u64(m->nodes, id, n);
-	node_note(m, n, "is a node of this cluster");
+	node_note(m, n, NOTICE(NODE_JOINED));
 }
 
 static void add_volume(struct model *m, struct guest *g, const char *suffix)
@@ -96,7 +96,9 @@ static void add_guest(struct model *m, uint32_t number, uint32_t nodes)
 	map_put(m->guests, g->name, g);
 	for (int i = 0; i < REASONS; i++) {
 		m->index++;
-		guest_note(m, g, "recovering: its node was proven off by a fence device, restarted on another one");
+		guest_note(m, g,
+			   notice_because(NOTICE(GUEST_RELEASED, "node1"),
+					  NOTICE(FENCE_SUCCEEDED, "device")));
 	}
 }
 

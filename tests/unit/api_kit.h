@@ -40,7 +40,9 @@ static inline void on_reply(void *ctx, struct ipc_client *client, const char *te
 static inline struct guest *add_guest(struct model *m, const char *name, uint32_t node)
 {
 	struct guest *g = mem_new(struct guest);
-	struct reason r = { .index = 10, .time_us = 5000000, .text = "ordered by root on n1" };
+	struct reason r = { .index = 10,
+			    .time_us = 5000000,
+			    .body.notice = "ordered by root on n1" };
 	struct guest_volume v = { .pool = "default" };
 
 	STRCPY(g->name, name);
@@ -89,7 +91,7 @@ static inline void add_event(struct model *m, const char *subject, const char *t
 	struct event ev = { .seq = ++m->next_event, .index = 10, .time_us = 5000000 };
 
 	STRCPY(ev.subject, subject);
-	STRCPY(ev.text, text);
+	STRCPY(ev.body.notice, text);
 	vec_push(&m->events, ev);
 }
 

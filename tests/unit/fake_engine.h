@@ -9,6 +9,7 @@
 #include "base/mem.h"
 #include "engine/engine.h"
 #include "policy/command.h"
+#include "policy/notice.h"
 
 #include <string.h>
 
@@ -277,9 +278,9 @@ int engine_import(struct engine *e, const void *data, size_t len, bool dry_run, 
 	return 0;
 }
 
-void engine_note(struct engine *e, const char *text, const char *who)
+void engine_note(struct engine *e, struct notice what, const char *who)
 {
-	buf_printf(&e->notes, "%s, by %s\n", text, who);
+	buf_printf(&e->notes, "%s, by %s\n", notice_sentence(what).text, who);
 }
 
 const struct ledger_voters *engine_voters(const struct engine *e)

@@ -115,7 +115,7 @@ static void test_export(void **state)
 	assert_says(f, "\"code\":\"refused\"");
 	request(f, "ledger.export", "{}");
 	assert_says(f, "\"snapshot_bytes\":1048579,\"state_bytes\":2");
-	assert_string_equal(buf_cstr(&f->engine.notes), "its state was exported as of index 40, by root\n");
+	assert_string_equal(buf_cstr(&f->engine.notes), "ledger exported at index 40, by root\n");
 	request(f, "ledger.export.part", "{\"at\":0}");
 	assert_true(f->reply.len > 2 * PROTO_EXPORT_PART);
 	assert_says(f, "\"data\":\"00010203");

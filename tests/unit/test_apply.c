@@ -164,7 +164,8 @@ static void test_note(void **state)
 	STRCPY(c.reason, "ordered by root on n1");
 	assert_int_equal(arena_apply(a, &c), 0);
 	assert_string_equal(a->m->events.v[a->m->events.n - 1].subject, "berlin-1");
-	assert_string_equal(a->m->events.v[a->m->events.n - 1].text, "its state was exported, ordered by root on n1");
+	assert_string_equal(a->m->events.v[a->m->events.n - 1].body.notice,
+			    "its state was exported, ordered by root on n1");
 	arena_free(a);
 }
 
@@ -593,7 +594,7 @@ static void ordered(struct arena *a, struct command c, const char *expected)
 {
 	STRCPY(c.reason, "ordered by root on n2");
 	assert_int_equal(arena_apply(a, &c), 0);
-	assert_string_equal(a->m->events.v[a->m->events.n - 1].text, expected);
+	assert_string_equal(a->m->events.v[a->m->events.n - 1].body.notice, expected);
 }
 
 /* `why` and `events` tell of each order what was wanted, and who gave it where. */
@@ -705,13 +706,13 @@ static void test_hostile_text(void **state)
 		memcpy(c.text + i, "\xe2\x82\xac", 3);
 	assert_int_equal(arena_apply(a, &c), 0);
 	vec_each(e, &a->m->events) {
-		size_t len = strlen(e->text);
+		size_t len = strlen(e->body.notice);
 
 		assert_true(len < MODEL_TEXT_MAX);
-		assert_null(strchr(e->text, '\n'));
-		assert_null(strchr(e->text, '\x1b'));
-		if ((unsigned char)e->text[len - 1] >= 0x80)
-			assert_memory_equal(e->text + len - 3, "\xe2\x82\xac", 3);
+		assert_null(strchr(e->body.notice, '\n'));
+		assert_null(strchr(e->body.notice, '\x1b'));
+		if ((unsigned char)e->body.notice[len - 1] >= 0x80)
+			assert_memory_equal(e->body.notice + len - 3, "\xe2\x82\xac", 3);
 	}
 	arena_free(a);
 }

@@ -290,7 +290,8 @@ static void test_full_pool(void **state)
 
 		assert_int_equal(order(a, c), 0);
 		assert_int_equal(a->m->next_event - before, steps[i].text != NULL);
-		assert_true(!steps[i].text || strstr(a->m->events.v[a->m->events.n - 1].text, steps[i].text));
+		assert_true(!steps[i].text ||
+			    strstr(a->m->events.v[a->m->events.n - 1].body.notice, steps[i].text));
 	}
 	arena_free(a);
 }

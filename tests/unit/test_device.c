@@ -49,9 +49,10 @@ static void test_unfit(void **state)
 	assert_int_equal(node(a, 1)->fence_operation, 0);
 	arena_is(a, "web1", GUEST_LOST, 1);
 	assert_true(arena_said(a, "ALARM: its fence device: it cuts storage only"));
-	assert_non_null(strstr(
-		arena_guest(a, "web1")->reasons.v[arena_guest(a, "web1")->reasons.n - 1].text,
-		"its fence device proves nothing: power it off and say"));
+	assert_non_null(strstr(arena_guest(a, "web1")
+				       ->reasons.v[arena_guest(a, "web1")->reasons.n - 1]
+				       .body.notice,
+			       "its fence device proves nothing: power it off and say"));
 	assert_int_equal(arena_apply(a, &fence), -EINVAL);
 	arena_free(a);
 }

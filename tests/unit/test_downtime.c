@@ -41,7 +41,9 @@ static void test_a_lost_node_names_its_guests_until_they_are_back(void **state)
 	arena_open(a, N(2) | N(3), N(2) | N(3));
 	arena_decide(a);
 	expect(a, 58, "node-lost");
-	assert_non_null(strstr(a->m->recipients.v->box.queue.v->text, "it had web"));
+	assert_non_null(
+		strstr(notice_sentence(notice_load(a->m->recipients.v->box.queue.v->text)).text,
+		       "it had web"));
 	expect(a, 3, "node-lost guest-down");
 	expect(a, 30, "node-lost guest-down");
 	assert_int_equal(arena_fenced(a, 1, NULL), 0);

@@ -239,7 +239,8 @@ static void test_update_of_a_release(void **state)
 	away.incarnation = model_node(engine_model(world_engine(w, 3)), 2)->incarnation;
 	assert_int_equal(world_order(w, 3, &away, &err), 0);
 	/* The level has risen once to 4 and once to 5. */
-	assert_int_equal(times(world_story(w), "older ones take no part any more"), 2);
+	assert_int_equal(times(world_story(w), "older ones take no part any more"), 1);
+	assert_int_equal(times(world_story(w), "older agents can no longer join"), 1);
 	for (uint32_t n = 1; n <= 3; n++) {
 		assert_int_equal(engine_model(world_engine(w, n))->level, LEDGER_VERSION);
 		assert_true(model_node(engine_model(world_engine(w, n)), 2)->away_until_us > 0);

@@ -6,6 +6,7 @@
 #include "engine/engine_priv.h"
 #include "world/cluster.h"
 #include "world/world_priv.h"
+#include "policy/events.h"
 
 #include <string.h>
 
@@ -56,7 +57,7 @@ static bool told(struct world *w, uint32_t node, const char *text)
 	const struct model *m = engine_model(world_engine(w, node));
 
 	for (size_t i = 0; i < m->events.n; i++)
-		if (strstr(m->events.v[i].text, text))
+		if (strstr(event_sentence(m, &m->events.v[i].body).text, text))
 			return true;
 	return false;
 }
@@ -75,9 +76,9 @@ static void test_export(void **state)
 		assert_int_equal(a.state.len, b.state.len);
 		assert_memory_equal(a.state.data, b.state.data, a.state.len);
 	}
-	engine_note(world_engine(w, 1), "its state was exported", "root");
+	engine_note(world_engine(w, 1), NOTICE(CLUSTER_EXPORTED, NUM(7)), "root");
 	world_run(w, S);
-	assert_true(told(w, 3, "its state was exported, ordered by root on n1"));
+	assert_true(told(w, 3, "ledger exported at index 7 (by root on n1)"));
 	engine_export_free(&a);
 	engine_export_free(&b);
 	world_free(w);
@@ -110,7 +111,7 @@ static void test_import(void **state)
 	world_run(w, 5 * S);
 	assert_true(engine_current(world_engine(w, owner)));
 	assert_int_equal(cluster_guest(w, owner, "web1")->state, GUEST_RUNNING);
-	assert_true(told(w, owner, "was born anew from an export of index"));
+	assert_true(told(w, owner, "created from an export of index"));
 	for (uint32_t n = 1; n <= 3; n++)
 		if (n != owner)
 			assert_int_equal(engine_cluster_join(world_engine(w, n), false, &err), 0);

@@ -33,16 +33,16 @@ static void test_repetitions(void **state)
 	m->level = 5;
 	for (int i = 1; i <= 50; i++) {
 		m->time_us = i * 30 * US_PER_S;
-		event_add(m, "n2", "is being fenced");
-		event_add(m, "web1", NUM(i));
-		event_add(m, "n2", "fencing failed");
+		event_add(m, "n2", NOTICE(TEXT, "is being fenced"));
+		event_add(m, "web1", NOTICE(TEXT, NUM(i)));
+		event_add(m, "n2", NOTICE(TEXT, "fencing failed"));
 		assert_int_equal(m->events.n - events_after(m, 3 * (uint64_t)i - 3), 3);
 	}
 	assert_int_equal(m->events.n, 52);
 	assert_int_equal(newest(m)->repeats, 49);
 	assert_int_equal(newest(m)->first_us, 30 * US_PER_S);
 	m->time_us += 3600 * US_PER_S;
-	event_add(m, "n2", "fencing failed");
+	event_add(m, "n2", NOTICE(TEXT, "fencing failed"));
 	assert_int_equal(newest(m)->repeats, 0);
 }
 
@@ -53,14 +53,14 @@ static void test_how_many(void **state)
 
 	(void)state;
 	for (int i = 0; i < 1500; i++)
-		event_add(m, "n1", "the same");
+		event_add(m, "n1", NOTICE(TEXT, "the same"));
 	assert_int_equal(m->events.n, 1000);
 	m->level = 5;
 	for (int i = 0; i < 25000; i++)
-		event_add(m, "n2", NUM(i));
+		event_add(m, "n2", NOTICE(TEXT, NUM(i)));
 	assert_int_equal(m->events.n, 10000);
 	for (int i = 0; i < 10000; i++)
-		assert_int_equal(atoi(m->events.v[i].text), 15000 + i);
+		assert_int_equal(atoi(m->events.v[i].body.notice), 15000 + i);
 }
 
 static void test_who(void **state)
@@ -82,7 +82,7 @@ static void test_who(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
 		STRCPY(orders[i].reason, SAY("ordered by user", NUM(i)));
 		assert_int_equal(arena_apply(a, &orders[i]), 0);
-		assert_non_null(strstr(newest(a->m)->text, SAY("ordered by user", NUM(i))));
+		assert_non_null(strstr(newest(a->m)->body.notice, SAY("ordered by user", NUM(i))));
 	}
 	arena_free(a);
 }

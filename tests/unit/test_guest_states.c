@@ -34,7 +34,7 @@ static void walk_cell(enum guest_state s, enum guest_event ev)
 	struct guest *g;
 	struct model *m = model_with(s, &g);
 	struct err err = { 0 };
-	int rc = guest_happens(m, g, ev, "because", &err);
+	int rc = guest_happens(m, g, ev, NOTICE(TEXT, "because"), &err);
 
 	if (!row) {
 		assert_int_equal(rc, -EINVAL);
@@ -50,7 +50,7 @@ static void walk_cell(enum guest_state s, enum guest_event ev)
 		assert_int_equal(m->events.n, 1);
 		assert_int_equal(g->reasons.n, 1);
 		assert_int_equal(g->revision, 9);
-		assert_non_null(strstr(m->events.v[0].text, "because"));
+		assert_non_null(strstr(m->events.v[0].body.notice, "because"));
 	}
 	model_free(m);
 }
@@ -130,7 +130,7 @@ static void test_bad_return(void **state)
 
 	(void)state;
 	g->before_loss = GUEST_HELD;
-	assert_int_equal(guest_happens(m, g, EV_OWNER_BACK, "x", NULL), -EINVAL);
+	assert_int_equal(guest_happens(m, g, EV_OWNER_BACK, NOTICE(TEXT, "x"), NULL), -EINVAL);
 	assert_int_equal(g->state, GUEST_LOST);
 	model_free(m);
 }

@@ -129,10 +129,10 @@ static void test_one_cannot_leave_a_drained_node(void **state)
 	(void)state;
 	assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", 1), 0);
 	work(a, 5, &defect);
-	assert_non_null(strstr(b->reasons.v[b->reasons.n - 1].text, "not together with a"));
-	assert_non_null(strstr(b->reasons.v[b->reasons.n - 1].text, "no bridge dmz0"));
+	assert_non_null(strstr(b->reasons.v[b->reasons.n - 1].body.notice, "not together with a"));
+	assert_non_null(strstr(b->reasons.v[b->reasons.n - 1].body.notice, "no bridge dmz0"));
 	assert_int_equal(arena_kind(a, CMD_NODE_ACTIVATE, "", 1), 0);
-	assert_null(strstr(b->reasons.v[b->reasons.n - 1].text, "drained"));
+	assert_null(strstr(b->reasons.v[b->reasons.n - 1].body.notice, "drained"));
 	work(a, 5, &defect);
 	assert_where(a, "11");
 	arena_free(a);

@@ -90,9 +90,10 @@ static void test_recovery(void **state)
 	arena_fenced(a, 1, NULL);
 	arena_decide(a);
 	arena_is(a, "web1", GUEST_STARTING, 2);
-	assert_null(strstr(
-		arena_guest(a, "web1")->reasons.v[arena_guest(a, "web1")->reasons.n - 1].text,
-		"a migration there failed"));
+	assert_null(strstr(arena_guest(a, "web1")
+				   ->reasons.v[arena_guest(a, "web1")->reasons.n - 1]
+				   .body.notice,
+			   "a migration there failed"));
 	arena_free(a);
 }
 

@@ -166,7 +166,7 @@ static void test_bounds(void **state)
 	for (int i = 0; i < MODEL_REASONS_MAX; i++)
 		arena_define(a, "web1", 16);
 	for (int i = 0; i < 4 * MODEL_EVENTS_LEVEL4; i++) {
-		event_add(a->m, "web1", "again");
+		event_add(a->m, "web1", NOTICE(TEXT, "again"));
 		assert_int_equal(a->m->events.v[a->m->events.n - 1].seq, a->m->next_event - 1);
 	}
 	assert_int_equal(a->m->events.n, MODEL_EVENTS_LEVEL4);

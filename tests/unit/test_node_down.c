@@ -61,7 +61,7 @@ static void test_the_others_come_back(void **state)
 	g = cluster_guest(w, 2, "web1");
 	assert_true(g->owner.node != 1);
 	assert_int_equal(g->failures.n, 0);
-	assert_non_null(strstr(world_story(w), "since its node was shut down"));
+	assert_non_null(strstr(world_story(w), "was powered off by the shutdown of"));
 	assert_true(model_node(engine_model(world_engine(w, 2)), 1)->shutdown == SHUTDOWN_STOPS);
 	assert_null(world_broken(w));
 	world_free(w);

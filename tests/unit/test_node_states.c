@@ -34,7 +34,7 @@ static void test_walk(void **state)
 			n->state = (enum node_state)s;
 			map_put_u64(m->nodes, 1, n);
 			m->time_us = 77;
-			node_happens(m, n, (enum node_event)ev, "because");
+			node_happens(m, n, (enum node_event)ev, NOTICE(TEXT, "because"));
 			assert_int_equal(n->state, next);
 			assert_int_equal(m->events.n, next != (enum node_state)s);
 			assert_int_equal(n->since_us, next != (enum node_state)s ? 77 : 0);

@@ -110,7 +110,8 @@ static void test_by_hand(void **state)
 	assert_int_equal(outline_in(text, strlen(text), &m, &err), 0);
 	assert_int_equal(model_guest(m, "a")->state, GUEST_RUNNING);
 	assert_int_equal(model_guest(m, "b")->state, GUEST_LOST);
-	assert_non_null(strstr(model_guest(m, "b")->reasons.v[0].text, "domus node confirm-off n2"));
+	assert_non_null(
+		strstr(model_guest(m, "b")->reasons.v[0].body.notice, "domus node confirm-off n2"));
 	assert_int_equal(model_guest(m, "c")->state, GUEST_STOPPED);
 	assert_int_equal(model_guest(m, "c")->desired, DESIRED_RUNNING);
 	assert_int_equal(model_node_named(m, "n2")->id, 2);

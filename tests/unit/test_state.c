@@ -38,7 +38,7 @@ static void fill_guest_lists(struct guest *g)
 {
 	struct guest_volume v = { .pool = "p", .name = "disk", .readonly = true };
 	struct failure f = { .node = 2, .time_us = 3, .start = true };
-	struct reason r = { .index = 4, .time_us = 5, .text = "because" };
+	struct reason r = { .index = 4, .time_us = 5, .body.notice = "because" };
 
 	EMPTY(g->volumes);
 	EMPTY(g->needs);
@@ -223,7 +223,9 @@ static void fill_backups(struct model *m)
 static struct model *filled(void)
 {
 	struct model_member member = { .node = 1, .incarnation = { { 1 } } };
-	struct event e = { .seq = 7, .index = 8, .time_us = 9, .subject = "web1", .text = "is up" };
+	struct event e = {
+		.seq = 7, .index = 8, .time_us = 9, .subject = "web1", .body.notice = "is up"
+	};
 	struct model *m = model_new();
 
 	STRCPY(m->cluster, "c");

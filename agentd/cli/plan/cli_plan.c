@@ -158,18 +158,6 @@ static void cell_time(struct text_table *t, int64_t us)
 	text_cell(t, buf_cstr(&text));
 }
 
-/* The reason without what stands in the other columns. */
-static const char *why_alone(const struct model *m, const struct foretold_step *s)
-{
-	_cleanup_(buf_free) struct buf said = { 0 };
-
-	if (s->kind == CMD_MOVE_BEGIN)
-		buf_printf(&said, "from %s to %s: ", model_node_name(m, s->from), model_node_name(m, s->to));
-	else if (s->kind == CMD_GUEST_START)
-		buf_printf(&said, "on %s ", model_node_name(m, s->to));
-	return strncmp(s->why, buf_cstr(&said), said.len) ? s->why : s->why + said.len;
-}
-
 static void show_steps(struct cli *cli, const struct wish *w, const struct foretold *f)
 {
 	static const char *const headers[] = { "AFTER", "STEP", "WHAT", "WHERE", "DONE AFTER", "WHY", NULL };
@@ -182,7 +170,7 @@ static void show_steps(struct cli *cli, const struct wish *w, const struct foret
 		text_cell(&t, s->subject);
 		cell_places(&t, w->m, s->from, s->to);
 		cell_time(&t, s->ends_us);
-		text_cellf(&t, "%s%s", s->anyway ? "anyway: " : "", why_alone(w->m, s));
+		text_cellf(&t, "%s%s", s->anyway ? "anyway: " : "", s->cause);
 	}
 	if (f->steps.n)
 		text_table_print(&t, cli->io->out);

@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "letter.h"
 #include "policy/alert.h"
+#include "policy/notice.h"
 #include "policy/text.h"
 
 #include <stdlib.h>
@@ -103,11 +104,13 @@ static void called(void *ctx, const struct child_end *end)
 
 static void call(struct route *r, const struct recipient *to, const struct alert *a)
 {
-	const struct letter letter = { to, a, engine_model(r->ms->engine)->cluster,
+	struct alert shown = *a;
+	const struct letter letter = { to, &shown, engine_model(r->ms->engine)->cluster,
 				       r->ms->status.node_name };
 	const struct fence_conf_param *p;
 	struct err err = { 0 };
 
+	STRCPY(shown.text, SAY(notice_sentence(notice_load(a->text)).text));
 	r->id = a->id;
 	STRCPY(r->to.program, to->program);
 	vec_clear(&r->to.params);

@@ -4,6 +4,8 @@
 
 #include "cast.h"
 
+#include "policy/notice.h"
+
 #include <string.h>
 
 #define S US_PER_S
@@ -308,7 +310,9 @@ static bool rules_lack_a_node(const struct quiet *q, const struct model *m)
 
 static bool names_a_rule(const struct guest *g)
 {
-	return g->reasons.n && strstr(g->reasons.v[g->reasons.n - 1].text, "(line ");
+	return g->reasons.n &&
+	       strstr(notice_sentence(notice_load(g->reasons.v[g->reasons.n - 1].body.notice)).text,
+		      "(line ");
 }
 
 static bool model_settled(const struct quiet *q, const struct model *m)

@@ -11,6 +11,7 @@
 #include "engine/command.h"
 #include "engine/engine_priv.h"
 #include "world_priv.h"
+#include "policy/events.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -132,6 +133,7 @@ static const char *command_stray(const struct command *c)
 	struct command rest = *c;
 
 	rest.reason[0] = '\0';
+	rest.actor = (struct actor){ 0 };
 	rest.as_of = 0;
 	return stray_in(&command_record, &rest) ?: stray_in(&command_lists, c);
 }
@@ -458,7 +460,7 @@ static void tell_events(struct world *w)
 	vec_each(event, &m->events) {
 		if (event->seq <= w->witness->told_event)
 			continue;
-		world_tell_event(w, event->subject, event->text);
+		world_tell_event(w, event->subject, event_sentence(m, &event->body).text);
 		w->witness->told_event = event->seq;
 	}
 }

@@ -5,6 +5,7 @@
 
 #include "kit/kit.h"
 
+#include "policy/events.h"
 #include "policy/planner.h"
 
 #include <stdlib.h>
@@ -50,7 +51,7 @@ static void log_events(struct arena *a)
 	vec_each(e, &a->m->events) {
 		if (e->seq <= a->logged)
 			continue;
-		buf_printf(&a->log, "\t%s: %s\n", e->subject, e->text);
+		buf_printf(&a->log, "\t%s: %s\n", e->subject, event_sentence(a->m, &e->body).text);
 		a->logged = e->seq;
 	}
 }
@@ -384,12 +385,18 @@ void arena_is(struct arena *a, const char *name, enum guest_state state, uint32_
 			 arena_tail(a));
 }
 
+struct sentence arena_reason(const struct arena *a, const struct guest *g)
+{
+	return g->reasons.n ? event_sentence(a->m, &g->reasons.v[g->reasons.n - 1].body)
+			    : (struct sentence){ "" };
+}
+
 bool arena_said(const struct arena *a, const char *text)
 {
 	const struct event *e;
 
 	vec_each(e, &a->m->events)
-		if (strstr(e->text, text))
+		if (strstr(event_sentence(a->m, &e->body).text, text))
 			return true;
 	return false;
 }

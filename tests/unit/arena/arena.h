@@ -75,6 +75,7 @@ void arena_run(struct arena *a, const char *name, uint32_t memory, uint32_t node
 
 struct guest *arena_guest(struct arena *a, const char *name);
 void arena_is(struct arena *a, const char *name, enum guest_state state, uint32_t owner);
+struct sentence arena_reason(const struct arena *a, const struct guest *g); /* the newest, or "" */
 bool arena_said(const struct arena *a, const char *text); /* some event holds @text */
 
 /* Prints the end of the log, for the message of a test that fails; gives "". */

@@ -527,7 +527,7 @@ static bool may_wait(const struct chaos *c, const struct guest *g)
 	_cleanup_(planner_freep) struct planner *p = planner_new(c->a->m, c->a->m->rules, c->a->now);
 
 	return !planner_place(p, g->name, &(struct place_wish){ .only = g->wanted_node }, NULL) ||
-	       (g->reasons.n && strstr(g->reasons.v[g->reasons.n - 1].text, "waits until"));
+	       strstr(arena_reason(c->a, g).text, "waits until");
 }
 
 static bool settled(struct chaos *c)
