@@ -13,12 +13,22 @@ static const char *const counter_names[COUNTER_MAX] = {
 };
 TABLE_DEFINE(counter, enum counter, COUNTER_MAX);
 
+uint64_t usage_per_second(uint64_t now, uint64_t before, uint64_t interval_us)
+{
+	unsigned __int128 rate;
+
+	if (now <= before || !interval_us)
+		return 0;
+	rate = (unsigned __int128)(now - before) * US_PER_S / interval_us;
+	return rate < INT64_MAX ? (uint64_t)rate : INT64_MAX;
+}
+
 int visit_check(enum visit_kind kind, const struct domain_info *info, struct err *ret_err)
 {
 	bool stands = info->state == DOMAIN_PAUSED || info->state == DOMAIN_IO_ERROR ||
 		      info->state == DOMAIN_CRASHED;
 
-	if (state_runs(info->state) || (stands && kind != VISIT_KEYS))
+	if (state_runs(info->state) || (stands && kind != VISIT_KEYS && kind != VISIT_INFO))
 		return 0;
 	return err_set(ret_err, -EINVAL, "%s does not run: its process is %s", info->name,
 		       domain_state_text(info->state));

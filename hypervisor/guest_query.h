@@ -7,12 +7,16 @@
 #include "base/buf.h"
 #include "base/err.h"
 #include "base/table.h"
+#include "hypervisor/guest_info.h"
 #include "hypervisor/keys.h"
 
 #define VISIT_SCREEN_MAX (7 * 1024 * 1024) /* bytes of a picture; a reply holds it in hex */
 
-/* PING: the guest's agent is asked for a sign of life. Only -ENODATA says that it gave none within a second. */
-enum visit_kind { VISIT_KEYS, VISIT_SCREEN, VISIT_USAGE, VISIT_PING, VISIT_KIND_MAX };
+/*
+ * PING: the guest's agent is asked for a sign of life. Only -ENODATA says that it gave none in time.
+ * INFO: it is asked about the guest, for at most 1.5 s. What it has answered by then is a success.
+ */
+enum visit_kind { VISIT_KEYS, VISIT_SCREEN, VISIT_USAGE, VISIT_PING, VISIT_INFO, VISIT_KIND_MAX };
 
 /* What a process has used since its start. Agents exchange these by position: add at the end. */
 enum counter {
@@ -33,12 +37,18 @@ struct usage {
 	uint64_t age_us; /* of the process, when the counters were read */
 	uint64_t resident_bytes;
 	uint64_t counters[COUNTER_MAX];
+	uint64_t cpu_wait_us; /* for which its vCPUs could run, and had no CPU */
+	bool has_cpu_wait;    /* Xen does not tell it */
 };
+
+/* The mean rate of a counter between two readings; 0 if it fell, as when a disk or a NIC is unplugged. */
+uint64_t usage_per_second(uint64_t now, uint64_t before, uint64_t interval_us);
 
 struct visit_result {
 	struct err err;
-	struct usage usage; /* VISIT_USAGE */
-	struct buf png;     /* VISIT_SCREEN */
+	struct usage usage;            /* VISIT_USAGE */
+	struct buf png;                /* VISIT_SCREEN */
+	const struct guest_info *info; /* VISIT_INFO; valid during the call */
 };
 
 struct visit {

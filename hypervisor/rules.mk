@@ -3,5 +3,5 @@
 ROOMS += hypervisor
 hypervisor.dir := hypervisor
 hypervisor.may := base spec
-hypervisor.units := keys
+hypervisor.units := keys host_usage
 MANUALS += hypervisor/hypervisor.7.scd hypervisor/migration.7.scd

@@ -24,3 +24,26 @@ const json_t *jsonr_object(const json_t *object, const char *key)
 
 	return json_is_object(member) ? member : NULL;
 }
+
+bool jsonr_depth_ok(const char *text, size_t len, int max)
+{
+	bool quoted = false;
+	int depth = 0;
+
+	for (size_t i = 0; i < len; i++) {
+		if (quoted) {
+			if (text[i] == '\\')
+				i++;
+			else if (text[i] == '"')
+				quoted = false;
+		} else if (text[i] == '"') {
+			quoted = true;
+		} else if (text[i] == '{' || text[i] == '[') {
+			if (++depth > max)
+				return false;
+		} else if (text[i] == '}' || text[i] == ']') {
+			depth--;
+		}
+	}
+	return true;
+}

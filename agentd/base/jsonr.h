@@ -3,6 +3,8 @@
 #ifndef DOMUS_BASE_JSONR_H
 #define DOMUS_BASE_JSONR_H
 
+#include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 struct json_t;
@@ -11,5 +13,8 @@ struct json_t;
 const char *jsonr_str(const struct json_t *object, const char *key);
 uint64_t jsonr_u64(const struct json_t *object, const char *key);
 const struct json_t *jsonr_object(const struct json_t *object, const char *key);
+
+/* Whether a text nests at most @max deep. It looks only at brackets outside of strings, so it is cheap to ask before parsing. */
+bool jsonr_depth_ok(const char *text, size_t len, int max);
 
 #endif

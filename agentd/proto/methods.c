@@ -2,6 +2,8 @@
  * The tables of the local API: methods and roles, reply codes, errno and exit codes. */
 #include "methods.h"
 
+#include "base/jsonr.h"
+
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
@@ -151,23 +153,5 @@ int proto_service_name(const char *suffix, char ret[static PROTO_SERVICE_SIZE])
 
 bool proto_depth_ok(const char *text, size_t len)
 {
-	bool quoted = false;
-	int depth = 0;
-
-	for (size_t i = 0; i < len; i++) {
-		if (quoted) {
-			if (text[i] == '\\')
-				i++;
-			else if (text[i] == '"')
-				quoted = false;
-		} else if (text[i] == '"') {
-			quoted = true;
-		} else if (text[i] == '{' || text[i] == '[') {
-			if (++depth > PROTO_DEPTH_MAX)
-				return false;
-		} else if (text[i] == '}' || text[i] == ']') {
-			depth--;
-		}
-	}
-	return true;
+	return jsonr_depth_ok(text, len, PROTO_DEPTH_MAX);
 }

@@ -93,31 +93,46 @@ static void dump_screen(struct domain *d)
 
 static void disks_counted(void *ctx, const struct err *err, const struct json_t *data)
 {
-	struct visit_result result = { .err = *err };
+	struct visit_result result = { .err = *err, .usage = ((struct domain *)ctx)->usage };
 
 	if (!err->code)
 		qemu_usage_read(ctx, data, &result.usage, &result.err);
 	qemu_visit_done(ctx, VISIT_USAGE, &result);
 }
 
-static void count_disks(struct domain *d)
+static void cpus_listed(void *ctx, const struct err *err, const struct json_t *data)
 {
+	struct domain *d = ctx;
+
+	if (!err->code)
+		qemu_usage_read_wait(d, data, &d->usage);
+}
+
+/* QEMU answers in order. */
+static void count_usage(struct domain *d)
+{
+	d->usage = (struct usage){ 0 };
+	qmp_conn_call(d->qmp, "query-cpus-fast", NULL, cpus_listed, d);
 	qmp_conn_call(d->qmp, "query-blockstats", NULL, disks_counted, d);
+}
+
+static bool is_busy(const struct domain *d, enum visit_kind kind)
+{
+	return !d->qmp || d->visits[kind].done ||
+	       (kind == VISIT_INFO && d->visits[VISIT_PING].done);
 }
 
 int qemu_visit(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err)
 {
 	static void (*const begin[VISIT_KIND_MAX])(struct domain *) = {
-		[VISIT_KEYS] = send_keys,
-		[VISIT_SCREEN] = dump_screen,
-		[VISIT_USAGE] = count_disks,
-		[VISIT_PING] = qemu_ping,
+		[VISIT_KEYS] = send_keys, [VISIT_SCREEN] = dump_screen, [VISIT_USAGE] = count_usage,
+		[VISIT_PING] = qemu_ping, [VISIT_INFO] = qemu_ask_info,
 	};
 
 	(void)drv;
 	if (visit_check(visit->kind, &d->info, ret_err) < 0)
 		return -EINVAL;
-	if (!d->qmp || d->visits[visit->kind].done)
+	if (is_busy(d, visit->kind))
 		return err_set(ret_err, -EBUSY, "the process of %s is busy: try again",
 			       d->info.name);
 	d->visits[visit->kind] = *visit;

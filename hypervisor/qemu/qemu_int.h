@@ -174,7 +174,9 @@ struct domain {
 		struct loop_fd *watch;	/* NULL: @fd is not open */
 		struct env_timer *timer;
 		bool missed;		/* the last one had no answer */
+		struct qga *dialogue;	/* owned; set during VISIT_INFO */
 	} ping;
+	struct usage usage;		/* while VISIT_USAGE gathers it */
 	struct qemu_copies copies;
 	struct qemu_change change;
 	struct {
@@ -351,6 +353,8 @@ void qemu_port_event(struct domain *d, const struct json_t *data);
 int qemu_visit(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err);
 void qemu_visit_done(struct domain *d, enum visit_kind kind, const struct visit_result *result);
 void qemu_ping(struct domain *d);
+void qemu_ask_info(struct domain *d);
+void qemu_usage_read_wait(const struct domain *d, const struct json_t *cpus, struct usage *ret);
 void qemu_ping_forget(struct domain *d);
 void qemu_visits_end(struct domain *d); /* the process is gone: they fail */
 int qemu_usage_read(const struct domain *d, const struct json_t *blockstats, struct usage *ret, struct err *ret_err);

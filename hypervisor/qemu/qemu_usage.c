@@ -4,6 +4,7 @@
 #include "base/line.h"
 #include "net/tap.h"
 
+#include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <time.h>
@@ -58,6 +59,27 @@ static uint64_t sum_of_taps(const struct id *uuid, const char *file)
 			sum += strtoull(line, NULL, 10);
 	}
 	return sum;
+}
+
+/* The second number of a thread's schedstat. Without KVM, all vCPUs may share one thread. */
+void qemu_usage_read_wait(const struct domain *d, const json_t *cpus, struct usage *ret)
+{
+	uint64_t last = 0;
+	json_t *cpu;
+	size_t i;
+
+	json_array_foreach(cpus, i, cpu) {
+		uint64_t thread = jsonr_u64(cpu, "thread-id");
+		char path[64], line[96];
+
+		snprintf(path, sizeof(path), "/proc/%d/task/%" PRIu64 "/schedstat", d->info.pid,
+			 thread);
+		if (thread != last && line_read(path, line, sizeof(line)) && strchr(line, ' ')) {
+			ret->cpu_wait_us += strtoull(strchr(line, ' '), NULL, 10) / 1000;
+			ret->has_cpu_wait = true;
+		}
+		last = thread;
+	}
 }
 
 int qemu_usage_read(const struct domain *d, const json_t *blockstats, struct usage *ret,

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The simulated driver's visits. Its guests take keys, use their time only, and have no screen. */
+ * The simulated driver's visits. Its guests take keys, use their time only, and have neither
+ * a screen nor anything to say. */
 #include "sim_int.h"
 
 int sim_visit(void *drv, struct domain *d, const struct visit *visit, struct err *ret_err)
@@ -20,5 +21,7 @@ int sim_visit(void *drv, struct domain *d, const struct visit *visit, struct err
 				   .age_us = (uint64_t)env_now(&p->world->env).us };
 	if (visit->kind == VISIT_SCREEN)
 		err_set(&n->err, -EINVAL, "%s has no screen", p->info.name);
+	if (visit->kind == VISIT_INFO)
+		err_set(&n->err, -ENODATA, "the agent of %s does not answer", p->info.name);
 	return 0;
 }
