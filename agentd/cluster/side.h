@@ -20,6 +20,30 @@ struct side {
 
 #define SIDE_GROUP "domus-side"
 
+/* The first byte of a message in SIDE_GROUP. Each user ignores the kinds that are not its own, and so do older agents. */
+enum side_kind {
+	SIDE_METER_ASK = 1,
+	SIDE_METER_PART,
+	SIDE_METER_LAST_PART,
+	SIDE_METER_NODE,
+	SIDE_HISTORY_SAMPLES,
+	SIDE_HISTORY_PULL,
+	SIDE_HISTORY_FRAMES,
+	SIDE_INFO_HELLO,
+	SIDE_INFO_RECORDS,
+};
+
+/* The users of SIDE_GROUP share one connection, since each one to corosync takes 3 MiB of buffers. */
+enum side_user { SIDE_FOR_METER, SIDE_FOR_HISTORY, SIDE_FOR_INFO, SIDE_USER_MAX };
+struct side_share {
+	struct side_branch {
+		struct side side;
+		struct side *trunk;
+	} branches[SIDE_USER_MAX];
+};
+/* Each branch sends on @trunk, and hears all its messages. @share must not move afterwards. */
+void side_share_init(struct side_share *share, struct side *trunk);
+
 struct loop;
 /* The real one, in corosync's @group. It connects by itself, and again whenever corosync was away. */
 struct side *corosync_side_new(struct loop *loop, const char *group);

@@ -1,9 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the guests of all nodes use. */
+ * What all nodes and their guests use. */
 #include "meter.h"
 
 #include "base/map.h"
 #include "base/wire.h"
+#include "hypervisor/host_usage.h"
+#include "policy/offer.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -12,9 +14,6 @@
 #define ROUND_US   (300 * US_PER_MS) /* and so is a node */
 #define FRESH_US   (500 * US_PER_MS) /* bounds the traffic, however often callers ask */
 #define PART_BYTES (16 * 1024)
-
-/* A message is one of these bytes. Records follow a PART; a later version may lengthen them. */
-enum { MESSAGE_ASK = 1, MESSAGE_PART, MESSAGE_LAST_PART };
 
 struct reading {
 	uint32_t node;
@@ -37,8 +36,9 @@ struct meter {
 	struct buf records; /* not sent yet */
 	struct env_timer *visiting;
 	/* As a node that asks: */
-	struct map *readings, *coming; /* guest -> struct reading; @coming only during a round */
-	struct map *answered;          /* nodes, likewise */
+	struct map *readings, *coming;    /* guest -> struct reading; @coming only during a round */
+	struct map *hosts, *coming_hosts; /* node -> struct reading, likewise */
+	struct map *answered;             /* nodes, likewise */
 	size_t expected;
 	struct env_timer *round;
 	struct mono fresh_until;
@@ -52,6 +52,7 @@ static uint32_t this_node(const struct meter *m)
 	return s.node;
 }
 
+/* Records follow the first byte of a message; a later version may lengthen them. */
 static void usage_out(const char *guest, const struct usage *u, struct buf *out)
 {
 	_cleanup_(buf_free) struct buf record = { 0 };
@@ -62,6 +63,8 @@ static void usage_out(const char *guest, const struct usage *u, struct buf *out)
 	wire_put_u64(&record, u->resident_bytes);
 	for (int i = 0; i < COUNTER_MAX; i++)
 		wire_put_u64(&record, u->counters[i]);
+	if (u->has_cpu_wait)
+		wire_put_u64(&record, u->cpu_wait_us);
 	wire_put_bytes(out, record.data, record.len);
 }
 
@@ -80,21 +83,26 @@ static bool usage_in(struct wire *message, char ret_guest[static MODEL_NAME_MAX]
 	ret->resident_bytes = wire_u64(&w);
 	for (int i = 0; i < COUNTER_MAX; i++)
 		ret->counters[i] = wire_u64(&w);
+	ret->has_cpu_wait = wire_left(&w);
+	ret->cpu_wait_us = ret->has_cpu_wait ? wire_u64(&w) : 0;
 	return !w.failed;
+}
+
+static struct reading *reading_new(const struct reading *last, uint32_t node, const struct usage *u)
+{
+	struct reading r = { .node = node, .now = *u };
+
+	if (last && last->node == node && last->now.pid == u->pid && last->now.age_us < u->age_us)
+		r.before = last->now;
+	return mem_dup(&r, sizeof(r));
 }
 
 static void keep(struct meter *m, uint32_t node, const char *guest, const struct usage *u)
 {
 	const struct guest *g = map_get(engine_model(m->engine)->guests, guest);
-	const struct reading *last = map_get(m->readings, guest);
-	struct reading r = { .node = node, .now = *u };
 
-	if (!g || g->owner.node != node)
-		return;
-	if (last && last->node == node && last->now.pid == u->pid && last->now.age_us < u->age_us)
-		r.before = last->now;
-	map_remove(m->coming, guest);
-	map_put(m->coming, guest, mem_dup(&r, sizeof(r)));
+	if (g && g->owner.node == node)
+		map_put(m->coming, guest, reading_new(map_get(m->readings, guest), node, u));
 }
 
 static void end_round(void *ctx)
@@ -103,7 +111,9 @@ static void end_round(void *ctx)
 
 	map_free(m->readings);
 	map_free(TAKE_PTR(m->answered));
+	map_free(m->hosts);
 	m->readings = TAKE_PTR(m->coming);
+	m->hosts = TAKE_PTR(m->coming_hosts);
 	m->fresh_until = mono_add(env_now(&m->env), FRESH_US);
 	m->gathered(m->ctx);
 }
@@ -115,11 +125,14 @@ static void take_part(struct meter *m, uint32_t node, const void *data, size_t l
 	char guest[MODEL_NAME_MAX];
 	struct usage u;
 
-	if (!m->coming || (kind != MESSAGE_PART && kind != MESSAGE_LAST_PART))
+	if (m->coming && kind == SIDE_METER_NODE && usage_in(&w, guest, &u))
+		map_put_u64(m->coming_hosts, node,
+			    reading_new(map_get_u64(m->hosts, node), node, &u));
+	if (!m->coming || (kind != SIDE_METER_PART && kind != SIDE_METER_LAST_PART))
 		return;
 	while (usage_in(&w, guest, &u))
 		keep(m, node, guest, &u);
-	if (kind == MESSAGE_LAST_PART && !map_get_u64(m->answered, node))
+	if (kind == SIDE_METER_LAST_PART && !map_get_u64(m->answered, node))
 		map_put_u64(m->answered, node, m);
 	if (map_count(m->answered) >= m->expected)
 		env_defer(&m->env, &m->round, end_round, m);
@@ -139,7 +152,7 @@ static void send_part(struct meter *m, uint8_t kind)
 
 static void end_visits(void *ctx)
 {
-	send_part(ctx, MESSAGE_LAST_PART);
+	send_part(ctx, SIDE_METER_LAST_PART);
 }
 
 static void visited(void *ctx, const struct visit_result *result)
@@ -153,7 +166,7 @@ static void visited(void *ctx, const struct visit_result *result)
 	if (!result->err.code)
 		usage_out(probe.guest, &result->usage, &m->records);
 	if (m->records.len >= PART_BYTES)
-		send_part(m, MESSAGE_PART);
+		send_part(m, SIDE_METER_PART);
 	if (!map_count(m->probes))
 		env_defer(&m->env, &m->visiting, end_visits, m);
 }
@@ -169,6 +182,16 @@ static void visit_guest(struct meter *m, const char *guest)
 		map_put(m->probes, guest, TAKE_PTR(probe));
 }
 
+static void send_host(struct meter *m)
+{
+	struct usage u;
+
+	if (!host_usage_read("", &u))
+		return;
+	usage_out("", &u, &m->records);
+	send_part(m, SIDE_METER_NODE);
+}
+
 static void visit_guests(struct meter *m)
 {
 	uint32_t node = this_node(m);
@@ -177,6 +200,7 @@ static void visit_guests(struct meter *m)
 
 	if (m->visiting)
 		return;
+	send_host(m);
 	while (node && (g = map_next(engine_model(m->engine)->guests, &it)))
 		if (g->owner.node == node && !map_get(m->probes, g->name))
 			visit_guest(m, g->name);
@@ -185,7 +209,7 @@ static void visit_guests(struct meter *m)
 
 static void on_message(void *ctx, uint32_t node, const void *data, size_t len)
 {
-	if (len && *(const uint8_t *)data == MESSAGE_ASK)
+	if (len && *(const uint8_t *)data == SIDE_METER_ASK)
 		visit_guests(ctx);
 	else
 		take_part(ctx, node, data, len);
@@ -193,11 +217,12 @@ static void on_message(void *ctx, uint32_t node, const void *data, size_t len)
 
 void meter_ask(struct meter *m)
 {
-	const uint8_t ask = MESSAGE_ASK;
+	const uint8_t ask = SIDE_METER_ASK;
 
 	if (m->coming || mono_diff_us(m->fresh_until, env_now(&m->env)) > 0)
 		return;
 	m->coming = map_new(free);
+	m->coming_hosts = map_new(free);
 	m->answered = map_new(NULL);
 	m->expected = 1 + (m->side ? m->side->send(m->side, &ask, sizeof(ask)) : 0);
 	env_timer(&m->env, &m->round, ROUND_US, end_round, m);
@@ -209,34 +234,84 @@ bool meter_is_gathering(const struct meter *m)
 	return m->coming;
 }
 
-/* A counter falls when a disk or a card is unplugged. */
-static uint64_t per_second(const struct reading *r, enum counter c)
+static void counter_json(const char *name, uint64_t now, uint64_t rate, struct jsonw *j)
 {
-	uint64_t now = r->now.counters[c], before = r->before.counters[c];
-	uint64_t us = r->now.age_us - r->before.age_us;
+	char key[64];
 
-	return now > before && us ? (uint64_t)((unsigned __int128)(now - before) * US_PER_S / us)
-				  : 0;
+	snprintf(key, sizeof(key), "%s_per_s", name);
+	jsonw_kv_u64(j, name, now);
+	jsonw_kv_u64(j, key, rate);
+}
+
+static uint64_t interval_of(const struct reading *r)
+{
+	return r->now.age_us - r->before.age_us;
+}
+
+static uint64_t rate_of(const struct reading *r, enum counter c)
+{
+	return usage_per_second(r->now.counters[c], r->before.counters[c], interval_of(r));
+}
+
+/* What a reading does not see of its node. */
+struct unseen {
+	uint64_t cpu_us, cpu_us_per_s, bytes;
+};
+
+static void reading_json(const struct reading *r, const struct unseen *more, struct jsonw *j)
+{
+	jsonw_object(j);
+	for (enum counter c = 0; c < COUNTER_MAX; c++)
+		counter_json(counter_text(c),
+			     r->now.counters[c] + (c == COUNTER_CPU_US ? more->cpu_us : 0),
+			     rate_of(r, c) + (c == COUNTER_CPU_US ? more->cpu_us_per_s : 0), j);
+	if (r->now.has_cpu_wait)
+		counter_json(
+			"cpu_wait_us", r->now.cpu_wait_us,
+			usage_per_second(r->now.cpu_wait_us, r->before.cpu_wait_us, interval_of(r)),
+			j);
+	jsonw_kv_u64(j, "interval_us", interval_of(r));
+	jsonw_kv_u64(j, "resident_bytes", r->now.resident_bytes + more->bytes);
+	jsonw_object_end(j);
 }
 
 void meter_json(const struct meter *m, const struct guest *g, struct jsonw *j)
 {
 	const struct reading *r = map_get(m->readings, g->name);
-	char key[64];
 
-	if (!r || r->node != g->owner.node) {
+	if (r && r->node == g->owner.node)
+		reading_json(r, &(struct unseen){ 0 }, j);
+	else
 		jsonw_null(j);
-		return;
+}
+
+/* Xen's guests are no processes of dom0. */
+static struct unseen unseen_on(const struct meter *m, const struct node *n)
+{
+	bool xen = offer_has(&n->offers, OFFER_XEN);
+	struct map_iter it = { 0 };
+	struct unseen sum = { 0 };
+	const struct reading *r;
+
+	while (xen && (r = map_next(m->readings, &it))) {
+		if (r->node != n->id)
+			continue;
+		sum.cpu_us += r->now.counters[COUNTER_CPU_US];
+		sum.cpu_us_per_s += rate_of(r, COUNTER_CPU_US);
+		sum.bytes += r->now.resident_bytes;
 	}
-	jsonw_object(j);
-	for (enum counter c = 0; c < COUNTER_MAX; c++) {
-		snprintf(key, sizeof(key), "%s_per_s", counter_text(c));
-		jsonw_kv_u64(j, counter_text(c), r->now.counters[c]);
-		jsonw_kv_u64(j, key, per_second(r, c));
-	}
-	jsonw_kv_u64(j, "interval_us", r->now.age_us - r->before.age_us);
-	jsonw_kv_u64(j, "resident_bytes", r->now.resident_bytes);
-	jsonw_object_end(j);
+	return sum;
+}
+
+void meter_node_json(const struct meter *m, const struct node *n, struct jsonw *j)
+{
+	const struct reading *r = map_get_u64(m->hosts, n->id);
+	struct unseen more = unseen_on(m, n);
+
+	if (r)
+		reading_json(r, &more, j);
+	else
+		jsonw_null(j);
 }
 
 struct meter *meter_new(const struct env *env, struct engine *engine, env_fn *gathered, void *ctx)
@@ -246,6 +321,7 @@ struct meter *meter_new(const struct env *env, struct engine *engine, env_fn *ga
 	*m = (struct meter){ .env = *env, .engine = engine, .gathered = gathered, .ctx = ctx };
 	m->probes = map_new(free);
 	m->readings = map_new(free);
+	m->hosts = map_new(free);
 	return m;
 }
 
@@ -265,6 +341,8 @@ void meter_free(struct meter *m)
 	map_free(m->probes);
 	map_free(m->readings);
 	map_free(m->coming);
+	map_free(m->hosts);
+	map_free(m->coming_hosts);
 	map_free(m->answered);
 	buf_free(&m->records);
 	free(m);

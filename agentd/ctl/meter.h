@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What the guests of all nodes use. Nothing is measured or sent until a caller asks.
+ * What all nodes and their guests use now. Nothing is measured or sent until a caller asks.
  *
  * A round: one node asks on the side channel; each node visits its guests and sends their counters. */
 #ifndef DOMUS_CTL_METER_H
@@ -23,5 +23,6 @@ void meter_ask(struct meter *m);
 bool meter_is_gathering(const struct meter *m);
 /* Writes the last round's figures of @g, or null. Rates are means since the round before. */
 void meter_json(const struct meter *m, const struct guest *g, struct jsonw *j);
+void meter_node_json(const struct meter *m, const struct node *n, struct jsonw *j);
 
 #endif

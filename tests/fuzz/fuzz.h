@@ -16,4 +16,10 @@ void fuzz_storage(const char *text, size_t len);
 /* A part of it: what lvm reports. A volume that can be read is covered by its pieces; what cannot is told why. */
 void fuzz_lvm(const char *text, size_t len);
 
+/*
+ * By the first byte: a guest agent's answers, another node's entry about a guest, a guest's frame, or requests to the history.
+ * What is taken can be sent on and shown as JSON.
+ */
+void fuzz_load(const char *text, size_t len);
+
 #endif

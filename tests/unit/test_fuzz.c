@@ -6,7 +6,7 @@
 
 #include <dirent.h>
 #include <stdlib.h>
-#include <string.h>
+#include <sys/stat.h>
 
 static void go_through(const char *folder, void (*fuzz)(const char *text, size_t len))
 {
@@ -17,12 +17,14 @@ static void go_through(const char *folder, void (*fuzz)(const char *text, size_t
 	assert_non_null(dir);
 	while ((entry = readdir(dir))) {
 		char *path, *text;
+		struct stat st;
 
 		if (*entry->d_name == '.')
 			continue;
 		path = kit_path(folder, entry->d_name);
 		text = kit_read(path);
-		fuzz(text, strlen(text));
+		assert_int_equal(stat(path, &st), 0);
+		fuzz(text, (size_t)st.st_size);
 		free(text);
 		free(path);
 		n++;
@@ -43,9 +45,15 @@ static void test_storage(void **state)
 	go_through("tests/fuzz/storage", fuzz_storage);
 }
 
+static void test_load(void **state)
+{
+	(void)state;
+	go_through("tests/fuzz/load", fuzz_load);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_rules), cmocka_unit_test(test_storage) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_rules), cmocka_unit_test(test_storage), cmocka_unit_test(test_load) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

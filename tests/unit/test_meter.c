@@ -26,6 +26,7 @@ struct fixture {
 	struct env env;
 	struct model model;
 	struct engine asker, owner;
+	uint64_t wait_us;
 };
 
 const struct model *engine_model(const struct engine *e)
@@ -101,6 +102,8 @@ static void ask(struct fixture *f, uint32_t pid, uint64_t age_s, uint64_t reads)
 	struct visit_result result = { .usage = { pid, age_s * US_PER_S,
 						  .counters[COUNTER_READS] = reads } };
 
+	result.usage.has_cpu_wait = f->wait_us;
+	result.usage.cpu_wait_us = f->wait_us;
 	meter_ask(f->asker.meter);
 	meter_ask(f->asker.meter);
 	while (f->owner.visits.n > 1) {
@@ -138,6 +141,38 @@ static void test_rates(void **state)
 	shows(&f, "g599", "\"disk_reads_per_s\":3,");
 }
 
+/* An agent of the release before sends no CPU wait, and neither does Xen. */
+static void test_cpu_wait_is_told_only_where_it_is_known(void **state)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+	struct jsonw j = jsonw_begin(&text);
+	_cleanup_(end) struct fixture f;
+
+	(void)state;
+	begin(&f);
+	ask(&f, 7, 10, 100);
+	meter_json(f.asker.meter, map_get(f.model.guests, "g001"), &j);
+	assert_null(strstr(text.data, "cpu_wait"));
+	f.wait_us = 5000;
+	ask(&f, 7, 12, 100);
+	shows(&f, "g001", "\"cpu_wait_us_per_s\":2500,");
+}
+
+static void test_nodes(void **state)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+	struct jsonw j = jsonw_begin(&text);
+	_cleanup_(end) struct fixture f;
+
+	(void)state;
+	begin(&f);
+	ask(&f, 7, 10, 100);
+	jsonw_array(&j);
+	meter_node_json(f.asker.meter, &(struct node){ .id = 3 }, &j);
+	meter_node_json(f.asker.meter, &(struct node){ .id = 2 }, &j);
+	assert_non_null(strstr(text.data, "[null,{\"cpu_us\":"));
+}
+
 static void test_a_silent_node_has_no_figures(void **state)
 {
 	_cleanup_(end) struct fixture f;
@@ -149,13 +184,15 @@ static void test_a_silent_node_has_no_figures(void **state)
 	ask(&f, 7, 12, 200);
 	shows(&f, "g001", "null");
 	assert_int_equal(f.asker.rounds, 2);
-	assert_int_equal(f.asker.sent, 4); /* a question and its own answer in each round */
+	assert_int_equal(f.asker.sent, 6); /* a question, its host and its guests in each round */
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_rates),
+		cmocka_unit_test(test_cpu_wait_is_told_only_where_it_is_known),
+		cmocka_unit_test(test_nodes),
 		cmocka_unit_test(test_a_silent_node_has_no_figures),
 	};
 
