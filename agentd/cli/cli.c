@@ -19,7 +19,7 @@
 
 const struct cli_noun cli_nouns[] = {
 	{ "status", "show the state of the cluster", cli_status_verbs },
-	{ "top", "show the guests' resource use", cli_top_verbs },
+	{ "top", "show the load of guests and nodes, now or in the past", cli_top_verbs },
 	{ "setup", "set up a host, and create or join a cluster", cli_setup_verbs },
 	{ "cluster", "create, join, update or restore a cluster", cli_cluster_verbs },
 	{ "arm", "resume automatic fencing, recovery and migration", cli_arm_verbs },

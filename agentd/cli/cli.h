@@ -39,6 +39,8 @@ enum cli_option {
 	OPT_FOLLOW,
 	OPT_AFTER,
 	OPT_SINCE,
+	OPT_UNTIL,
+	OPT_CSV,
 	OPT_GUEST,
 	OPT_NODE,
 	OPT_POWER_ON,

@@ -294,10 +294,12 @@ _GUEST_... accepts several names or shell patterns: *guest start web1 web2*, *gu
 The command sends all requests first, and then waits for each guest. One guest's failure does not block the others, and the exit
 status is that of the first failure. With *--json* the result is a list of {name, exit_code, result}.
 
-*guest list*, *guest show* _GUEST_
+*guest list* [*--verbose*], *guest show* _GUEST_
 	List all guests, or show one. A guest is *stopped*, *starting*, *running*, *paused* (by an operator), *stopping*, *migrating*,
 	*io-error* (paused by a disk error), *lost* (its node is lost and not yet proven off), *recovering* (about to be restarted)
 	or *held* (failed too often; the reason gives the cause, and *guest start* retries).
+
+	The list has each running guest's first IP address, once any is known. *--verbose* and *guest show* add the other addresses, the host name, the operating system and the use of file systems. See *ADDRESSES* in *domus-guest*(5).
 	A guest that reports readiness also shows whether it is *ready*; see *READINESS* in *domus-guest*(5).
 
 *guest define* _FILE_ [*--force*] [*--dry-run*] [*--origin* _TEMPLATE_@_VERSION_] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--hypervisor* _NAME_] [*--verbose*]
@@ -427,9 +429,13 @@ DOMUS_SSH='ssh -l root'. If it is empty or ssh fails, the subcommand names the n
 	backspace, up, pgdn, minus, dot and so on. Arguments such as KEY_LEFTALT KEY_F2 are pressed together, as in *virsh*.
 	*--text* types the arguments as on a US keyboard, and "-" reads standard input instead, which keeps a password off the command line. Keys are never written to the ledger or a log.
 
-*top* [_GUEST_...], *guest top* [_GUEST_...]
-	Show the guests of all nodes, busiest first, with their use of CPU (100 is one full CPU), resident memory, disks and network.
-	A terminal is refreshed every second; a pipe and *--json* get one second's figures. With *--json*, each guest has *usage*; see *RESOURCE USAGE* in *domus-cluster*(7).
+*top* [_GUEST_...|*--node* _NODE_], *guest top* [_GUEST_...|*--node* _NODE_]
+	Show the nodes and their guests, busiest first, with their use of CPU (100 is one full CPU), resident memory, disks and network, and their wait for a CPU. Names may be patterns.
+	A terminal is refreshed every second; a pipe and *--json* get one second's figures. *--json* lists the guests, or with *--node* the nodes; see *RESOURCE USAGE* in *domus-cluster*(7).
+
+*top* *--since* _TIME_ [*--until* _TIME_] [_GUEST_...] [*--node* _NODE_] [*--pool* _POOL_] [*--csv*], *guest top* *--since* _TIME_ ...
+	Draw the history of load: a line for each node, guest and pool, or for those that you name. A single one gets a chart of each metric. _TIME_ is written as for *events*.
+	*--json* and *--csv* print every stored value, by the minute for the last day. See *domus-history*(7).
 
 # INSTALLING
 
@@ -634,4 +640,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-rules*(5), *domus-site*(5), *domus-alerts*(7), *domus-api*(7), *domus-backup*(7), *domus-cluster*(7), *domus-copies*(7), *domus-fencing*(7), *domus-formats*(7), *domus-guard*(7), *domus-install*(7), *domus-migration*(7), *domus-storage*(7), *domus-template*(7), *domus-timing*(7), *domus-update*(7)
+*domus-guest*(5), *domus-rules*(5), *domus-site*(5), *domus-alerts*(7), *domus-api*(7), *domus-backup*(7), *domus-cluster*(7), *domus-copies*(7), *domus-fencing*(7), *domus-formats*(7), *domus-guard*(7), *domus-history*(7), *domus-install*(7), *domus-migration*(7), *domus-storage*(7), *domus-template*(7), *domus-timing*(7), *domus-update*(7)

@@ -3,6 +3,7 @@
 #include "show.h"
 
 #include "base/mem.h"
+#include "guest/info_show.h"
 #include "text.h"
 
 #include <inttypes.h>
@@ -154,11 +155,22 @@ void show_nodes(struct cli *cli, const json_t *nodes)
 	text_table_free(&t);
 }
 
+static bool has_addresses(const json_t *guests)
+{
+	for (size_t i = 0; i < json_array_size(guests); i++)
+		if (*info_address(json_array_get(guests, i)))
+			return true;
+	return false;
+}
+
 void show_guests(struct cli *cli, const json_t *guests, int64_t now_us)
 {
-	static const char *const headers[] = { "GUEST", "STATE",  "NODE", "MEMORY",
-					       "SINCE", "REASON", NULL };
-	struct text_table t = text_table(headers);
+	static const char *const headers[2][8] = {
+		{ "GUEST", "STATE", "NODE", "MEMORY", "SINCE", "REASON" },
+		{ "GUEST", "STATE", "NODE", "MEMORY", "ADDRESS", "SINCE", "REASON" },
+	};
+	bool addresses = has_addresses(guests);
+	struct text_table t = text_table(headers[addresses]);
 	json_t *guest;
 	size_t i;
 
@@ -171,6 +183,8 @@ void show_guests(struct cli *cli, const json_t *guests, int64_t now_us)
 		text_cell(&t, buf_cstr(&state));
 		text_cell(&t, cli_str(guest, "node"));
 		text_cellf(&t, "%" PRId64 " MiB", cli_int(guest, "memory_mib"));
+		if (addresses)
+			text_cell(&t, info_address(guest));
 		text_cell(&t, buf_cstr(&since));
 		reason_cell(&t, show_reason(guest));
 	}

@@ -39,7 +39,7 @@ struct text_table {
 	VEC(char *) cells;		/* owned; row by row, the headers first */
 };
 
-#define TEXT_TABLE_MAX 10	/* columns */
+#define TEXT_TABLE_MAX 12	/* columns */
 
 /* @headers ends with NULL. */
 struct text_table text_table(const char *const *headers);

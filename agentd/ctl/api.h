@@ -20,6 +20,10 @@ struct api *api_new(const struct env *env, struct engine *engine, api_reply_fn *
 /* @side: to the other nodes, for their guests' figures. Both outlive it; @repositories may be NULL. */
 struct service;
 void api_connect(struct api *api, struct side *side, struct service *repositories);
+/* What the agent knows about load and about the inside of guests. Both outlive it; @recorder may be NULL. */
+struct recorder;
+struct inventory;
+void api_connect_records(struct api *api, struct recorder *recorder, struct inventory *inventory);
 void api_free(struct api *api);	/* abandons waiting requests, unanswered. Accepts NULL */
 
 void api_request(struct api *api, struct ipc_client *client, const struct peer *peer,

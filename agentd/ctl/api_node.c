@@ -66,7 +66,9 @@ static void only_here_json(const struct model *m, const struct node *n, struct j
 	jsonw_array_end(j);
 }
 
-static void node_json(struct api *api, const struct node *n, bool whole, struct jsonw *j)
+enum node_detail { NODE_BRIEF, NODE_WITH_USAGE, NODE_WHOLE };
+
+static void node_json(struct api *api, const struct node *n, enum node_detail detail, struct jsonw *j)
 {
 	const struct model *m = engine_model(api->engine);
 	struct engine_status s;
@@ -80,7 +82,7 @@ static void node_json(struct api *api, const struct node *n, bool whole, struct 
 	jsonw_kv_str(j, "fence_agent", n->fence_agent[0] ? n->fence_agent : NULL);
 	jsonw_kv_bool(j, "fence_wanted", n->fence_wanted);
 	jsonw_kv_str(j, "going", n->going ? going_text(n->going) : NULL);
-	if (whole || m->guard.on)
+	if (detail == NODE_WHOLE || m->guard.on)
 		api_guard_json(m, n, j);
 	jsonw_kv_u64(j, "guests", guests_on(m, n->id));
 	jsonw_kv_u64(j, "id", n->id);
@@ -100,7 +102,11 @@ static void node_json(struct api *api, const struct node *n, bool whole, struct 
 	jsonw_kv_str(j, "state", node_state_text(n->state));
 	jsonw_kv_str(j, "successor", n->successor[0] ? n->successor : NULL);
 	jsonw_kv_str(j, "version", n->version);
-	if (whole) {
+	if (detail == NODE_WITH_USAGE) {
+		jsonw_key(j, "usage");
+		meter_node_json(api->meter, n, j);
+	}
+	if (detail == NODE_WHOLE) {
 		jsonw_key(j, "offers");
 		jsonw_array(j);
 		for (size_t i = 0; i < n->offers.n; i++)
@@ -111,20 +117,27 @@ static void node_json(struct api *api, const struct node *n, bool whole, struct 
 	jsonw_object_end(j);
 }
 
-void api_nodes_json(struct api *api, struct jsonw *j)
+static void nodes_json(struct api *api, enum node_detail detail, struct jsonw *j)
 {
 	struct map_iter it = { 0 };
 	const struct node *n;
 
 	jsonw_array(j);
 	while ((n = map_next(engine_model(api->engine)->nodes, &it)))
-		node_json(api, n, false, j);
+		node_json(api, n, detail, j);
 	jsonw_array_end(j);
+}
+
+void api_nodes_json(struct api *api, struct jsonw *j)
+{
+	nodes_json(api, NODE_BRIEF, j);
 }
 
 void api_node_list(void *ctx, struct call *call)
 {
-	api_nodes_json(ctx, call_result(call));
+	if (api_await_usage(ctx, call))
+		return;
+	nodes_json(ctx, call->params.usage ? NODE_WITH_USAGE : NODE_BRIEF, call_result(call));
 	call_answer(call);
 }
 
@@ -134,7 +147,7 @@ void api_node_show(void *ctx, struct call *call)
 
 	if (!n)
 		return;
-	node_json(ctx, n, true, call_result(call));
+	node_json(ctx, n, NODE_WHOLE, call_result(call));
 	call_answer(call);
 }
 

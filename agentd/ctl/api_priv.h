@@ -27,6 +27,8 @@ struct api {
 	VEC(struct visitor *) visitors;		/* api_visit.c's: under way */
 	struct meter *meter;
 	struct service *repositories;		/* NULL in tests */
+	struct recorder *recorder;		/* likewise, and where the history is off */
+	struct inventory *inventory;		/* NULL in tests */
 	struct mono note_listing_at;		/* api_catalog.c's */
 };
 
@@ -124,6 +126,9 @@ void api_update_alarms(const struct model *m, struct jsonw *j);
 void api_alarms_json(struct api *api, struct jsonw *j);
 void api_nodes_json(struct api *api, struct jsonw *j);
 void api_guests_json(struct api *api, bool usage, struct jsonw *j);
+
+/* api_history.c: the key "info". */
+void api_info_json(const struct api *api, const struct guest *g, struct jsonw *j);
 
 /* True: the call wants figures that are being gathered; its handler is called again when they are there. */
 bool api_await_usage(struct api *api, struct call *call);

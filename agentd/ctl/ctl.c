@@ -34,9 +34,8 @@ static void on_reply(void *ctx, struct ipc_client *client, const char *text, siz
 	ipc_reply(client, text, len);
 }
 
-int ctl_new(const struct env *env, struct engine *engine, struct side *side,
-	    struct service *repositories, const char *suffix, struct ctl **ret_ctl,
-	    struct err *ret_err)
+int ctl_new(const struct env *env, struct engine *engine, const struct ctl_services *services,
+	    const char *suffix, struct ctl **ret_ctl, struct err *ret_err)
 {
 	static const struct ipc_ops ops = { .request = on_request, .gone = on_gone };
 	char service[PROTO_SERVICE_SIZE];
@@ -54,7 +53,8 @@ int ctl_new(const struct env *env, struct engine *engine, struct side *side,
 		ctl_free(ctl);
 		return r;
 	}
-	api_connect(ctl->api, side, repositories);
+	api_connect(ctl->api, services->side, services->repositories);
+	api_connect_records(ctl->api, services->recorder, services->inventory);
 	*ret_ctl = ctl;
 	return 0;
 }

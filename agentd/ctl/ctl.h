@@ -9,14 +9,21 @@
 #include "engine/engine.h"
 
 struct ctl;
-struct service;
+
+/* All outlive the API; see api_connect and api_connect_records. */
+struct ctl_services {
+	struct side *side;
+	struct service *repositories;
+	struct recorder *recorder;
+	struct inventory *inventory;
+};
 
 /*
  * Listens at once. @suffix: NULL, or what tells this agent's socket from others' on the host.
- * @env must be that of a running base/loop.h; @engine and @side outlive it. -EADDRINUSE when another agent
+ * @env must be that of a running base/loop.h; @engine outlives it. -EADDRINUSE when another agent
  * listens there, -EINVAL for a bad suffix.
  */
-int ctl_new(const struct env *env, struct engine *engine, struct side *side, struct service *repositories, const char *suffix, struct ctl **ret_ctl,
+int ctl_new(const struct env *env, struct engine *engine, const struct ctl_services *services, const char *suffix, struct ctl **ret_ctl,
 	    struct err *ret_err);
 void ctl_free(struct ctl *ctl);		/* accepts NULL */
 

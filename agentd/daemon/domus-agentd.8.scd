@@ -26,7 +26,7 @@ is down they are not monitored. The other nodes wait 30 seconds for it, and then
 	Default: /run/domus.
 
 *--state-dir* _DIR_
-	The ledger (ledger.db). Keep it on a local disk. Default: /var/lib/domus.
+	The ledger (ledger.db) and the history of load (history.db). Keep it on a local disk. Default: /var/lib/domus.
 
 *--fence-dir* _DIR_
 	Where fence agents are found. Default: /usr/sbin.
@@ -44,6 +44,9 @@ is down they are not monitored. The other nodes wait 30 seconds for it, and then
 *--memory-mib* _N_
 	Memory for guests and for their QEMU, which counts as up to 116 MiB beside each guest's own, and 32 MiB for each qcow2 image. Default: the
 	machine's, less 512 MiB or a quarter, whichever is less; on a Xen host, what Xen has free.
+
+*--history-interval* _SECONDS_
+	The time between two samples of *domus-history*(7), whose other times scale with it. 0 turns the history off on this node. Only nodes with the same interval exchange samples. Default: 60.
 
 *--xen* _PROGRAM_
 	Run guests by this program instead of _domus-xen_, whatever the host runs. For tests; see *domus-xen*(7).

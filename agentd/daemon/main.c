@@ -16,6 +16,7 @@
 #include "planned_leave.h"
 #include "guard/link.h"
 #include "host.h"
+#include "inventory/inventory.h"
 #include "qemu/qemu.h"
 #include "hypervisor/slice.h"
 #include "hypervisor/xen_names.h"
@@ -23,6 +24,7 @@
 #include "pacemaker/exec.h"
 #include "proto/methods.h"
 #include "proto/ring_config.h"
+#include "recorder/recorder.h"
 #include "repository/service.h"
 #include "storage/drbd.h"
 #include "storage/lvm.h"
@@ -59,7 +61,12 @@ struct agent {
 	struct corosync *corosync;
 	struct corosync_end *corosync_end;
 	struct side *side, *desk_side, *repository_side;
+	struct side_share share; /* of @side */
 	struct service *repositories;
+	char history_helper[PATH_MAX], history_file[PATH_MAX];
+	struct recorder *recorder;
+	struct sniffer *sniffer;
+	struct inventory *inventory;
 	struct desk *desk;
 	struct goodbye *goodbye;
 	struct guard_link guard;
@@ -200,6 +207,31 @@ static void open_repositories(struct agent *a, const struct children *children)
 	a->repositories = service_new(&(struct service_conf){ a->env, *children, a->engine, a->repository_side, a->incarnation, a->keep_helper });
 }
 
+static void open_recorder(struct agent *a, const struct children *children)
+{
+	const struct recorder_conf conf = { .env = a->env, .children = *children, .engine = a->engine, .side = &a->share.branches[SIDE_FOR_HISTORY].side,
+					    .program = a->history_helper, .file = a->history_file, .host_root = "",
+					    .interval_s = a->options.history_interval_s, .reserve_bytes = RECORDER_RESERVE_BYTES };
+
+	find_helper("domus-history", a->history_helper);
+	snprintf(a->history_file, sizeof(a->history_file), "%s/" HISTORY_FILE, a->options.state_dir);
+	if (conf.interval_s)
+		a->recorder = recorder_new(&conf);
+}
+
+static void open_inventory(struct agent *a)
+{
+	a->sniffer = sniffer_new();
+	a->inventory = inventory_new(&(struct inventory_conf){ a->env, a->engine, &a->share.branches[SIDE_FOR_INFO].side, a->sniffer });
+}
+
+static int open_ctl(struct agent *a, struct err *ret_err)
+{
+	const struct ctl_services services = { &a->share.branches[SIDE_FOR_METER].side, a->repositories, a->recorder, a->inventory };
+
+	return ctl_new(&a->env, a->engine, &services, a->options.socket, &a->ctl, ret_err);
+}
+
 /* Also if that cannot be told. */
 static bool has_domains(const struct agent *a)
 {
@@ -271,6 +303,9 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	open_guard(a);
 	a->engine = engine_new(&conf);
 	a->side = corosync_side_new(a->loop, SIDE_GROUP);
+	side_share_init(&a->share, a->side);
+	open_recorder(a, &children);
+	open_inventory(a);
 	open_desk(a, &children);
 	open_repositories(a, &children);
 	a->storage = storage_new(&a->env, &children, list_backends(a));
@@ -301,7 +336,7 @@ static void listen_again(void *ctx)
 	struct agent *a = ctx;
 	struct err err;
 
-	if (ctl_new(&a->env, a->engine, a->side, a->repositories, a->options.socket, &a->ctl, &err) < 0)
+	if (open_ctl(a, &err) < 0)
 		env_timer(&a->env, &a->listening, LISTEN_US, listen_again, a);
 	else
 		log_info("the local API can be used now");
@@ -340,7 +375,7 @@ static int run(struct agent *a, struct err *ret_err)
 	struct engine_parts parts = { .env = a->env, .store = a->store, .storage = a->storage, .driver = a->driver,
 				      .fence = a->fence, .guard = a->guard, .log = log_text, .host = look_at_host, .host_ctx = a };
 
-	int r = ctl_new(&a->env, a->engine, a->side, a->repositories, a->options.socket, &a->ctl, ret_err);
+	int r = open_ctl(a, ret_err);
 
 	if (r < 0 && r != -EADDRINUSE)
 		return r;
@@ -365,6 +400,9 @@ static void close_parts(struct agent *a)
 	updater_free(a->updater);
 	messenger_free(a->messenger);
 	ctl_free(a->ctl);
+	inventory_free(a->inventory);
+	sniffer_free(a->sniffer);
+	recorder_free(a->recorder);
 	service_free(a->repositories);
 	corosync_side_free(a->repository_side);
 	corosync_side_free(a->side);

@@ -2,6 +2,7 @@
  * The command line of domus-agentd. */
 #include "options.h"
 
+#include "history/tiers.h"
 #include "proto/methods.h"
 
 #include <errno.h>
@@ -18,7 +19,7 @@ static const struct option table[] = {
 	{ "memory-mib", required_argument, NULL, 'm' }, { "socket", required_argument, NULL, 'S' },
 	{ "debug", no_argument, NULL, 'd' },		{ "methods", no_argument, NULL, 'M' },
 	{ "version", no_argument, NULL, 'v' },		{ "help", no_argument, NULL, 'h' },
-	{ "xen", required_argument, NULL, 'x' },
+	{ "xen", required_argument, NULL, 'x' },	{ "history-interval", required_argument, NULL, 'i' },
 	{ NULL, 0, NULL, 0 },
 };
 
@@ -33,6 +34,7 @@ static const char help[] =
 	"  --accel WHAT      kvm, tcg, or auto: whichever works; default auto\n"
 	"  --xen PROGRAM     run guests by this domus-xen; default: the installed one on a Xen host\n"
 	"  --memory-mib N    memory for guests; default: the machine's, less 512 MiB (or a quarter, if that is less)\n"
+	"  --history-interval SECONDS  between two samples of load; 0 turns the history off; default 60\n"
 	"  --socket SUFFIX   tells this agent's socket from others' in one network namespace\n"
 	"  --debug           log more\n"
 	"  --methods         only list the methods of the local API; see domus-api(7)\n";
@@ -64,6 +66,15 @@ static int usage(const char *what, const char *value)
 	return -EINVAL;
 }
 
+static int set_interval(struct options *o, const char *value)
+{
+	char *end;
+	unsigned long seconds = strtoul(value, &end, 10);
+
+	o->history_interval_s = (uint32_t)seconds;
+	return !*value || *end || seconds > HISTORY_INTERVAL_MAX_S ? usage("--history-interval must be 0 to 3600 seconds", value) : 0;
+}
+
 static int set(struct options *o, int option, const char *value)
 {
 	char *end;
@@ -82,6 +93,7 @@ static int set(struct options *o, int option, const char *value)
 		o->has_memory = true;
 		o->memory_mib = strtoull(value, &end, 10);
 		return *end || !o->memory_mib || o->memory_mib > (1u << 24) ? usage("--memory-mib must be a number of MiB", value) : 0;
+	case 'i': return set_interval(o, value);
 	case 'S': o->socket = value; return 0;
 	case 'd': o->debug = true; return 0;
 	case 'v': puts("domus-agentd " DOMUS_VERSION); return 1;
@@ -97,7 +109,7 @@ int options_read(int argc, char **argv, struct options *ret, int *ret_status)
 	int option, rc;
 
 	*ret = (struct options){ .run_dir = "/run/domus", .state_dir = "/var/lib/domus", .fence_dir = "/usr/sbin",
-				 .secrets_dir = "/etc/domus",
+				 .secrets_dir = "/etc/domus", .history_interval_s = HISTORY_INTERVAL_S,
 				 .memory_mib = default_memory(), .cpus = cpus > 0 ? (uint32_t)cpus : 1 };
 	while ((option = getopt_long(argc, argv, "", table, NULL)) != -1) {
 		rc = set(ret, option, optarg);

@@ -19,6 +19,7 @@ struct options {
 	enum accel accel;
 	uint64_t memory_mib;		/* for guests; default: the machine's, less 512 MiB or a quarter, whichever is less */
 	uint32_t cpus;
+	uint32_t history_interval_s;	/* 0: no history */
 	bool has_memory;		/* @memory_mib was given */
 	bool debug;
 };

@@ -87,6 +87,20 @@ GUEST
 	_ready_ is null for a guest without guest_agent. _move_ is null or {phase, from, to, sent, loaded, began_us, downtime_ms, total_ms, progress}, and
 	_progress_, which only the source reports, {sent_bytes, total_bytes, remaining_bytes}. _drains_again_us_ is 0, or the time at which a migration away from a
 	drained node is retried.
+	guest.list and guest.show add _info_, which is INFO or null.
+
+INFO
+	{addresses, addresses_from, hostname, os, kernel, filesystems:[{mountpoint, type, used_bytes, total_bytes}], reported_us}; see ADDRESSES in *domus-guest*(5).
+	The first address is the one to log in to. _addresses\_from_ is agent or network. _reported\_us_ is when the guest agent last answered, or 0.
+	The guest chooses all of it: escape the texts, and base no decision on them.
+
+HISTORY
+	{series:[SERIES], next, catching_up, problem}, for the time from _since\_us_ to _until\_us_; by default the last day. _points_ limits the values of a metric.
+	_catching\_up_ is true while this node may lack samples that others have. _problem_ is null, or why it stores none.
+
+SERIES
+	{kind, name, since_us, step_s, metrics:{NAME:{mean, peak, peak_us, values}}}. Value number N, from 0, is the mean of the step that begins N steps after _since\_us_, or null.
+	A metric without any value is left out. *domus-history*(7) lists the names.
 
 VOLUME
 	{pool, name, size, state, reason, access, guest, guests, nodes, format, sparse, shared, base, doing, per_cent, snapshots:[{name, size, time_us}]}.

@@ -82,7 +82,7 @@ METHOD(UPDATE_CANCEL, update_cancel, "update.cancel", OPERATE,
        "ends it, after a host that has begun to install", KEY)
 METHOD(UPDATE_SHOW, update_show, "update.show", READ, "UPDATE: the present one, or the last")
 
-METHOD(NODE_LIST, node_list, "node.list", READ, "[NODE]")
+METHOD(NODE_LIST, node_list, "node.list", READ, "[NODE]; usage: as in guest.list", MAY(BOOL, usage))
 METHOD(NODE_SHOW, node_show, "node.show", READ,
        "NODE and {only_here:[{pool, name, guest}]}: the volumes that no other node reaches",
        NEEDS(NODE, node))
@@ -226,6 +226,15 @@ METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node 
 METHOD(GUEST_LIST, guest_list, "guest.list", READ,
        "[GUEST]; usage: asks all nodes, and gives each guest the key usage (see top in domus(8))",
        MAY(BOOL, usage))
+METHOD(GUEST_HISTORY, guest_history, "guest.history", READ, "HISTORY of one guest",
+       NEEDS(NAME, name), MAY_NUMBER(since_us, 1, INT64_MAX), MAY_NUMBER(until_us, 1, INT64_MAX),
+       MAY_NUMBER(points, 2, PROTO_POINTS_MAX))
+METHOD(HISTORY, history, "history", READ,
+       "HISTORY of each guest, node or pool, as kind says, whose name the shell pattern matches. "
+       "If next is not 0, ask again with it as after",
+       NEEDS(NAME, kind), MAY(TEXT, match), MAY_NUMBER(after, 0, INT32_MAX),
+       MAY_NUMBER(since_us, 1, INT64_MAX), MAY_NUMBER(until_us, 1, INT64_MAX),
+       MAY_NUMBER(points, 2, PROTO_POINTS_MAX))
 METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
        "GUEST and {home, together:[guest], uuid, revision, spec, epoch, facts, volumes, reasons, "
        "next_spec, layout, default_cpu, next_default_cpu, lacking:[{node, what}], changing, "

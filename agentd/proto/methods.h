@@ -27,6 +27,7 @@
 #define PROTO_CURRENT_MS     5000		/* then a read with `current` is refused */
 #define PROTO_WAIT_MAX_MS    60000		/* of events.wait */
 #define PROTO_PAGE_GUESTS    50			/* in one reply of guest.page */
+#define PROTO_POINTS_MAX     1600		/* of one series of the history */
 #define PROTO_EVENTS_MAX     200		/* in one reply */
 #define PROTO_EXPORT_PART    (1024 * 1024)	/* bytes in one reply, as twice as many digits */
 #define PROTO_IMPORT_PART    (48 * 1024)	/* bytes in one request, that a client should send */

@@ -4,6 +4,7 @@
 #include "facts.h"
 #include "cli/follow.h"
 #include "guest_verbs.h"
+#include "top.h"
 #include "cli/install/install.h"
 #include "cli/several.h"
 #include "cli/show.h"
@@ -335,7 +336,7 @@ static int run_fact(struct cli *cli)
 #define CONDITIONS (OPT(IF_REVISION) | OPT(KEY))
 #define CHANGES (OPT(LATER) | OPT(FORCE) | OPT(IF_REVISION))
 const struct cli_verb cli_guest_verbs[] = {
-	{ "list", "", 0, 0, OPT(CURRENT), "list all guests", guest_list, 0 },
+	{ "list", "", 0, 0, OPT(CURRENT) | OPT(VERBOSE), "list all guests; --verbose: their addresses, host names and systems", guest_list, 0 },
 	{ "show", "GUEST", 1, 1, OPT(CURRENT), "show one guest", guest_show, 0 },
 	{ "set", "GUEST NAME=VALUE...", 2, -1, CHANGES, "change settings: memory=2G vcpus=4 ... (man 5 domus-guest)", guest_set, 0 },
 	{ "fact", "GUEST NAME=VALUE...", 2, -1, 0, "set facts (tags) that rules can select by; NAME= removes one", run_fact, 0 },
@@ -374,6 +375,6 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "screenshot", "GUEST [FILE|-]", 1, 2, 0, "save its screen as a PNG file", guest_screenshot, 0 },
 	{ "send-key", "GUEST KEYS...|-", 2, -1, OPT(TEXT), "press keys, such as ctrl-alt-del", guest_send_key, 0 },
 	{ "export", "GUEST", 1, 1, OPT(FORMAT) | OPT(CURRENT), "print its definition; --format json, xl, libvirt, proxmox, vmx or ovf", guest_export, 0 },
-	{ "top", "[GUEST...]", 0, -1, 0, "same as domus top", guest_top, 0 },
+	{ "top", "[GUEST...]", 0, -1, TOP_OPTIONS, "same as domus top", guest_top, 0 },
 	{ 0 }
 };

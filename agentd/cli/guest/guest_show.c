@@ -5,6 +5,7 @@
 #include "facts.h"
 #include "definition.h"
 #include "guest_verbs.h"
+#include "info_show.h"
 #include "cli/show.h"
 
 #include "base/mem.h"
@@ -21,7 +22,10 @@ int guest_list(struct cli *cli)
 	if (ret == 0)
 		cli_warn_old(cli, &r);
 	if (ret == 0 && !cli_json(cli, &r)) {
-		show_guests(cli, r.result, r.now_us);
+		if (cli_flag(cli, OPT_VERBOSE) && json_array_size(r.result))
+			info_show_list(cli, r.result);
+		else
+			show_guests(cli, r.result, r.now_us);
 		show_index(cli, &r);
 	}
 	reply_clear(&r);
@@ -101,6 +105,7 @@ static void show(struct cli *cli, const struct reply *r)
 	if (cli_int(g, "memory_qemu_mib"))
 		show_linef(cli, is_of_xen(g) ? "for Xen" : "for QEMU", "up to %" PRId64 " MiB beside that", cli_int(g, "memory_qemu_mib"));
 	show_linef(cli, "vcpus", "%" PRId64, cli_int(g, "vcpus"));
+	info_show(cli, g, r->now_us);
 	facts_show(cli, json_object_get(g, "facts"));
 	show_line(cli, "uuid", cli_str(g, "uuid"));
 	if (origin)

@@ -57,6 +57,10 @@ install_fn install_read_answers, install_find_source, install_find_system, insta
 /* These change it. */
 install_fn install_make_volumes, install_run;
 
+/* Waits a while for the installed guest's address. @shown is an answer of guest.show, and becomes a newer one. */
+void install_await_address(struct install *in, struct reply *shown);
+void install_tell_login(struct install *in, const json_t *guest);
+
 #define install_error(in, code, ...) cli_error((in)->cli, code, "guest install: " __VA_ARGS__)
 /* Tells @err, about @what if that is not NULL. -EINVAL is a fault of usage. */
 int install_fail(struct install *in, const char *what, const struct err *err);

@@ -172,17 +172,18 @@ static void take_back(struct install *in)
 	reply_clear(&r);
 }
 
-static void tell_end(struct install *in, const struct reply *r)
+static void tell_end(struct install *in, struct reply *r)
 {
-	if (cli_json(in->cli, r))
-		return;
-	if (cli_flag(in->cli, OPT_NO_WAIT))
+	bool for_people = !cli_flag(in->cli, OPT_JSON);
+
+	if (for_people && cli_flag(in->cli, OPT_NO_WAIT))
 		install_say(in, "the installation continues; see `domus guest show %s`", in->name);
-	else
+	else if (for_people)
 		install_say(in, "%s is installed, and boots on %s", in->name,
 			    cli_str(r->result, "node"));
-	if (in->login.hash[0] || in->login.keys.n)
-		install_say(in, "log in as %s@%s", in->login.user, in->login.hostname);
+	install_await_address(in, r);
+	if (!cli_json(in->cli, r))
+		install_tell_login(in, r->result);
 }
 
 static int watch(struct install *in)
