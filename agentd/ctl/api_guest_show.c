@@ -165,7 +165,7 @@ static void domain_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_object_end(j);
 }
 
-void api_guests_json(struct api *api, bool usage, struct jsonw *j)
+static void guests_json(struct api *api, bool usage, bool info, struct jsonw *j)
 {
 	struct map_iter it = { 0 };
 	const struct guest *g;
@@ -174,6 +174,8 @@ void api_guests_json(struct api *api, bool usage, struct jsonw *j)
 	while ((g = map_next(engine_model(api->engine)->guests, &it))) {
 		jsonw_object(j);
 		brief_json(api, g, j);
+		if (info)
+			api_info_json(api, g, j);
 		if (usage) {
 			jsonw_key(j, "usage");
 			meter_json(api->meter, g, j);
@@ -183,11 +185,16 @@ void api_guests_json(struct api *api, bool usage, struct jsonw *j)
 	jsonw_array_end(j);
 }
 
+void api_guests_json(struct api *api, bool usage, struct jsonw *j)
+{
+	guests_json(api, usage, false, j);
+}
+
 void api_guest_list(void *ctx, struct call *call)
 {
 	if (api_await_usage(ctx, call))
 		return;
-	api_guests_json(ctx, call->params.usage, call_result(call));
+	guests_json(ctx, call->params.usage, true, call_result(call));
 	call_answer(call);
 }
 
@@ -256,6 +263,7 @@ static void whole_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_key(j, "failures");
 	failures_json(m, g, j);
 	api_node_json(j, "home", m, g->home);
+	api_info_json(api, g, j);
 	jsonw_key(j, "last_move");
 	last_move_json(m, &g->last_move, j);
 	machine_json(m, g, j);
