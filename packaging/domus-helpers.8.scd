@@ -16,6 +16,9 @@ You may see these programs in a process list. Do not run them by hand: their arg
 *domus-drbd*
 	Connects the copies of a replicated volume, and answers DRBD's calls. See *domus-copies*(7).
 
+*domus-history*
+	Does all I/O on the history of load. See *domus-history*(7).
+
 *domus-import*
 	Reads a configuration for *domus import pacemaker*.
 

@@ -121,6 +121,18 @@ WantedBy=multi-user.target
 The port is a device, so the guest gets it at the first start after the key is set. It is off by default because it changes the virtual hardware,
 and agents that are not yet updated could not take such a guest over.
 
+# ADDRESSES
+
+*domus guest list* and *guest show* tell a running guest's IP addresses on every node. Loopback and link-local addresses are left out. The first one is that of the first NIC, IPv4 before IPv6.
+
+*With a guest agent.* Set *"guest_agent": true*, and run qemu-guest-agent in the guest. Domus then also shows the host name, the operating system, and the use of file systems.
+It asks once a minute, more often after a boot, and not during a backup. All this disappears when the agent exits. At most 16 addresses and 16 file systems are shown, and long names are cut.
+
+*Without one.* The host notes the sender of each ARP and IPv6 neighbour discovery frame that comes from one of the guest's NICs with that NIC's MAC address. It sends nothing, so a guest that has been silent shows no address.
+An address is dropped when it has been unused for an hour while another of its NIC and family is in use. The list survives migrations, and a restart of the agent unless it is the only node.
+
+The guest controls all of this, and can claim any address or name. Domus only displays it, without control characters. None of it is in the ledger (the replicated cluster database).
+
 # HUNG GUESTS
 
 Three conditions count as a crash. Domus kills the process and sends an alert. *on_crash* and *restart_max* determine what follows, and *domus why* shows the cause.

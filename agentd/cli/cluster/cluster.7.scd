@@ -132,11 +132,11 @@ If a guest or node repeats the same events within 15 minutes, the log keeps only
 
 # RESOURCE USAGE
 
-Nodes measure their guests only on request, at most twice a second for each requesting node. The ledger stores no measurements.
+For *top*, nodes measure themselves and their guests on request, at most twice a second for each requesting node. *domus-history*(7) describes the metrics, and their record of the past.
 A guest has no figures ("-", or null in JSON) if its node does not answer within 0.3 s or runs version 0.1.
 
 In *top --json* and *status --json*, each guest has *usage*. It holds resident_bytes and the counters cpu_us, disk_read_bytes, disk_written_bytes, disk_reads,
-disk_writes, net_received_bytes and net_sent_bytes. A start or a migration resets the counters.
+disk_writes, net_received_bytes and net_sent_bytes. Except for Xen guests, there is cpu_wait_us too. A start or a migration resets the counters. In *top --node '\*' --json*, each node has the same.
 Each counter has a rate, such as cpu_us_per_s, which is the mean over interval_us. That interval is the time since this node was last queried, or else the lifetime of the process.
 
 # PLANNING

@@ -121,6 +121,8 @@ You stop the guest, or it crashes
 
 In each case the answer ISO is ejected, and its volume is overwritten and deleted.
 
+The command then waits up to 45 s for the guest's IP address, and prints it with the user to log in as. It does not wait with *--no-wait*, without a NIC, or for a cloud image without a login. The exit status is 0 either way; see ADDRESSES in *domus-guest*(5).
+
 The waiting command cancels the installation on Ctrl-C, on SIGTERM, when the guest cannot start, and after *--timeout* _TIME_ (90s, 30min, 2h; default: 4h with answers, none without). It then removes the guest and the volumes that it created, unless the installation is done by then.
 
 # PACKAGES
