@@ -12,7 +12,8 @@ FUZZ_SECONDS ?= 60
 FUZZ := $(BUILD)/fuzz
 .PHONY: fuzz
 # An empty vector is walked from NULL to NULL + 0, of which clang's sanitizer complains and gcc's does not.
-FUZZ_CFLAGS := -O1 -g -fsanitize=fuzzer-no-link -fno-sanitize=pointer-overflow
+# Only clang warns of rows of a table that leave their last members zero.
+FUZZ_CFLAGS := -O1 -g -fsanitize=fuzzer-no-link -fno-sanitize=pointer-overflow -Wno-missing-field-initializers
 fuzz:
 	@packaging/deps.sh install fuzz
 	+@$(MAKE) --no-print-directory FUZZING=1 SAN=1 CC=clang BUILD=$(FUZZ) CFLAGS="$(FUZZ_CFLAGS)" \
