@@ -604,7 +604,9 @@ static int cancel_creation(struct model *m, struct volume *v, struct err *ret_er
 	operation_remove(m, old->id);
 	volume_rest(m, v);
 	volume_operation(m, v, OP_VOLUME_DELETE, &at);
+	lookup_remove_volume(m, v);
 	v->base[0] = '\0';
+	lookup_add_volume(m, v);
 	volume_set_state(m, v, VOLUME_DELETING, NOTICE(CAUSE_CANCELLED));
 	return 0;
 }

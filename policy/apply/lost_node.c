@@ -6,6 +6,7 @@
 #include "guest_states.h"
 #include "policy/device.h"
 #include "policy/guard.h"
+#include "policy/lookup.h"
 #include "policy/offer.h"
 #include "policy/timing.h"
 
@@ -128,8 +129,10 @@ static void forget_operations(struct model *m, const struct node *n)
 			operation_remove(m, op->id);
 	while ((g = map_next(m->guests, &guests)))
 		unless_there(m, &g->operation, &g->revision);
-	while ((v = map_next(m->volumes, &volumes)))
+	while ((v = map_next(m->volumes, &volumes))) {
 		unless_there(m, &v->operation, &v->revision);
+		lookup_update_volume(m, v);
+	}
 	while ((victim = map_next(m->nodes, &nodes)))
 		unless_there(m, &victim->fence_operation, &victim->revision);
 }

@@ -519,6 +519,24 @@ static void test_never_made(void **state)
 	}
 }
 
+/* The arena compares the lookup with a fresh one: it must not keep the deleted volume. */
+static void test_linked_clone_is_cancelled(void **state)
+{
+	struct arena *a = with_guest();
+
+	(void)state;
+	assert_int_equal(order(a, (struct command){ .kind = CMD_VOLUME_CLONE,
+						    .pool = "p",
+						    .name = "new",
+						    .from = "free",
+						    .ok = true }),
+			 0);
+	assert_int_equal(order(a, on(CMD_VOLUME_CANCEL, "new", "")), 0);
+	assert_int_equal(report(a, "new", NULL), 0);
+	assert_int_equal(order(a, on(CMD_VOLUME_DELETE, "free", "")), 0);
+	arena_free(a);
+}
+
 /* A failed import does not block its name, once all agents know that. */
 static void test_import_again(void **state)
 {
@@ -543,8 +561,10 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_refused),
+		cmocka_unit_test(test_linked_clone_is_cancelled),
 		cmocka_unit_test(test_import_again),
-		cmocka_unit_test(test_while_it_runs), cmocka_unit_test(test_after_its_guest),
+		cmocka_unit_test(test_while_it_runs),
+		cmocka_unit_test(test_after_its_guest),
 		cmocka_unit_test(test_snapshot_of_a_guest),
 		cmocka_unit_test(test_snapshot_is_given_up),
 		cmocka_unit_test(test_start_waits),
