@@ -84,6 +84,7 @@ struct domain_info {
 	/* of the last migration, as the hypervisor reports it: */
 	uint64_t sent_bytes, total_bytes, remaining_bytes;
 	uint32_t downtime_ms, total_ms;
+	bool too_busy;				/* the last send was given up: the guest dirties its memory faster than that is sent */
 	uint32_t strides;			/* rises while what is left to send becomes less */
 	bool kvm;			/* hardware acceleration is in use */
 	/*
@@ -115,8 +116,6 @@ struct driver_events {
 typedef void driver_done_fn(void *ctx, const struct err *err);
 
 #define STREAM_KEY_SIZE 44
-/* Begins the reason of a send that was given up because the guest dirties its memory faster than that is sent. */
-#define STREAM_TOO_BUSY "the guest writes its memory faster than it is sent"
 
 /* How a migration runs; both ends are told the same. A plain value: zero is how the first release does it. */
 struct stream_way {

@@ -226,11 +226,11 @@ void job_report(struct job *j, const char *detail)
 	STRCPY(c.text, j->failure);
 	STRCPY(c.detail, detail);
 	c.size = c.ok ? j->size : 0;
-	c.too_busy = j->op.kind == OP_SEND && strstr(j->failure, STREAM_TOO_BUSY);
 	c.foreign = tells && j->foreign;
 	if (j->op.kind == OP_SEND && exec_domain(j->x, j->op.guest, &info) == 0) {
 		c.downtime_ms = info.downtime_ms;
 		c.total_ms = info.total_ms;
+		c.too_busy = !c.ok && j->asked && info.too_busy;
 	}
 	j->done = true;
 	if (!c.ok)

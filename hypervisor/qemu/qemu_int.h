@@ -411,6 +411,7 @@ void qemu_migration_event(struct domain *d, const struct json_t *data);
 void qemu_migration_pass(struct domain *d, const struct json_t *data);
 /* Gives up a send under way, if there is one; how it ends comes by event. */
 void qemu_send_stop(struct domain *d, const char *why);
+void qemu_send_too_busy(struct domain *d); /* stops it, and sets domain_info.too_busy */
 void qemu_last_pass(struct domain *d);    /* the source's vCPUs have stopped */
 void qemu_send_resumed(struct domain *d); /* adopted while sending */
 void qemu_send_memory(struct domain *d);

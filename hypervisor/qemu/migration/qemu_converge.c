@@ -5,21 +5,10 @@
  * migration is given up, and policy orders the next one with both. There the brake is pulled last. */
 #include "qemu/qemu_int.h"
 
-#include <stdio.h>
-
 #define PASSES_PER_RUNG 3
 /* QEMU brakes harder by 25 % every second pass, but at most every 2 s: after these the guest nearly stands. */
 #define BRAKED_RUNGS    5
 #define BRAKED_RUNG_MS  6000
-
-static void give_up(struct domain *d)
-{
-	char why[ERR_TEXT_MAX];
-
-	snprintf(why, sizeof(why), STREAM_TOO_BUSY ", after %u passes%s", d->send.passes,
-		 d->way.brakes ? ", though it was slowed down" : "");
-	qemu_send_stop(d, why);
-}
 
 /* A rung on which the rest has shrunk by a quarter is good enough. */
 static bool has_shrunk(struct qemu_send *s)
@@ -69,7 +58,7 @@ void qemu_ladder_pass(struct domain *d)
 	} else if (shrunk || !d->way.epoch) {
 		return;
 	} else if (!d->way.brakes || s->braked++ == BRAKED_RUNGS) {
-		give_up(d);
+		qemu_send_too_busy(d);
 	} else {
 		qmp_conn_callf(d->qmp, "migrate-set-parameters", qmp_ignore, NULL, "{s:i, s:i}",
 			       "max-cpu-throttle", 99, "cpu-throttle-increment", 25);

@@ -162,11 +162,26 @@ void qemu_send_stop(struct domain *d, const char *why)
 		give_up(d, why, qmp_ignore, NULL);
 }
 
+void qemu_send_too_busy(struct domain *d)
+{
+	bool is_first_cause = !d->send.why[0];
+	char why[ERR_TEXT_MAX];
+
+	snprintf(why, sizeof(why),
+		 "the guest writes its memory faster than it is sent, after %u passes%s",
+		 d->send.passes, d->way.brakes ? ", though it was slowed down" : "");
+	qemu_send_stop(d, why);
+	d->info.too_busy |= is_first_cause && d->send.why[0];
+}
+
 static void deadline_over(void *ctx)
 {
 	struct domain *d = ctx;
 
-	qemu_send_stop(d, d->way.epoch && d->send.passes > 2 ? STREAM_TOO_BUSY : "what is left to send does not get less");
+	if (d->way.epoch && d->send.passes > 2)
+		qemu_send_too_busy(d);
+	else
+		qemu_send_stop(d, "what is left to send does not get less");
 }
 
 static void last_pass_over(void *ctx)
@@ -503,6 +518,7 @@ int qemu_send(void *drv, struct domain *d, const struct send_params *params, dri
 	int r;
 
 	(void)drv;
+	d->info.too_busy = false;
 	if (!is_target(params->address) || STRCPY(send.address, params->address) < 0)
 		return err_set(ret_err, -EINVAL,
 			       "guest %s: the target's address is not one of "
