@@ -185,6 +185,8 @@ EVENT(GUEST_CHANGED_LIVE, "guest.changed-live", INFO, "changed live on {node}", 
 EVENT(GUEST_CHANGE_FAILED, "guest.change-failed", ERROR, "live change failed: {error}", "error")
 EVENT(GUEST_FACTS_CHANGED, "guest.facts-changed", INFO, "facts changed: {facts}", "facts")
 EVENT(GUEST_MANAGER_SET, "guest.manager-set", INFO, "is managed by {manager}", "manager")
+EVENT(GUEST_RESOURCE_BOUND, "guest.resource-bound", INFO, "is the Pacemaker resource {resource}",
+      "resource")
 EVENT(GUEST_DEFINITION_KEPT, "guest.definition-kept", WARNING,
       "keeps its definition, since the file is an older copy")
 EVENT(GUEST_START_REQUESTED, "guest.start-requested", INFO,
@@ -450,6 +452,9 @@ EVENT(VOLUME_RESTORED_ELSEWHERE, "volume.restored-elsewhere", WARNING,
 EVENT(VOLUME_CHANGE_REQUESTED, "volume.change-requested", INFO,
       "volume {pool}/{volume}: {operation}[ {name}] requested", "pool", "volume", "operation",
       "name")
+EVENT(VOLUME_WORK_ASSIGNED, "volume.work-assigned", INFO,
+      "volume {pool}/{volume}: {operation} assigned to {node}", "pool", "volume", "operation",
+      "@node")
 EVENT(VOLUME_RESIZED, "volume.resized", INFO, "resized {pool}/{volume} to {size_mib} MiB", "pool",
       "volume", "#size_mib")
 EVENT(VOLUME_RESIZE_FAILED, "volume.resize-failed", ERROR,

@@ -58,4 +58,5 @@ test_live.may := arena
 policy.units += backup_job downtime
 test_backup_job.may := arena
 test_downtime.may := arena
-policy.units += notice
+policy.units += notice event_coverage
+test_event_coverage.may := arena

@@ -384,6 +384,7 @@ int apply_volume_again(struct model *m, const struct command *c, struct err *ret
 	if (rc < 0)
 		return rc;
 	order(m, v, v->task->kind, &at, g);
+	volume_tell_worker(m, v);
 	return 0;
 }
 

@@ -99,10 +99,13 @@ int apply_resource_define(struct model *m, const struct command *c, struct err *
 static int order_as(struct model *m, const struct command *as, apply_fn *apply, struct err *ret_err)
 {
 	int rc = apply(m, as, ret_err);
+	struct guest *g = model_guest(m, as->name);
 
-	if (rc == 0)
-		STRCPY(model_guest(m, as->name)->resource.name, as->resource);
-	return rc;
+	if (rc < 0 || !strcmp(g->resource.name, as->resource))
+		return rc;
+	STRCPY(g->resource.name, as->resource);
+	event_add(m, g->name, NOTICE(GUEST_RESOURCE_BOUND, as->resource));
+	return 0;
 }
 
 int apply_resource_start(struct model *m, const struct command *c, struct err *ret_err)

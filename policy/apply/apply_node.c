@@ -22,7 +22,11 @@ int apply_note(struct model *m, const struct command *c, struct err *ret_err)
 {
 	if (!name_is_fine(c->name) || !c->text[0])
 		return err_set(ret_err, -EINVAL, "a note is about something, and says something");
-	event_add(m, c->name, apply_wanted(m, c, notice_load(c->text)));
+	if (m->level >= NOTICE_LEVEL)
+		event_add(m, c->name, notice_load(c->text));
+	else /* not by apply_wanted: level 8 cuts a long text only once */
+		event_add(m, c->name,
+			  NOTICE(TEXT, SAY(c->text, c->reason[0] ? ", " : "", c->reason)));
 	return 0;
 }
 

@@ -124,6 +124,8 @@ void volume_delete_later(struct model *m, struct volume *v, struct notice cause)
 void volume_delete_unheld(struct model *m, struct volume *v);
 /* Orders it; @at: whom. Valid until the next one is added. */
 struct operation *volume_operation(struct model *m, struct volume *v, enum op_kind kind, const struct owner *at);
+/* The event for an operation that policy orders: after the loss of a node, or of a volume_create_later. */
+void volume_tell_worker(struct model *m, const struct volume *v);
 struct volume *apply_find_volume(const struct model *m, const char *pool, const char *name, struct err *ret_err);
 
 /*

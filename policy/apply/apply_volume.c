@@ -96,6 +96,15 @@ struct operation *volume_operation(struct model *m, struct volume *v, enum op_ki
 	return op;
 }
 
+void volume_tell_worker(struct model *m, const struct volume *v)
+{
+	const struct operation *op = model_operation(m, v->operation);
+
+	event_add(m, v->name,
+		  NOTICE(VOLUME_WORK_ASSIGNED, v->pool, v->name, op_kind_text(op->kind),
+			 model_node_name(m, op->node)));
+}
+
 static int volume_order(struct model *m, struct volume *v, enum op_kind kind, struct err *ret_err)
 {
 	const struct node *n = worker_for(m, v);
@@ -214,6 +223,7 @@ static int create_again(struct model *m, struct volume *v, const struct command 
 			struct err *ret_err)
 {
 	const char *why;
+	int rc;
 
 	if (v->state != VOLUME_CREATING || v->operation || v->size != c->size)
 		return err_set(ret_err, -EEXIST, "volume %s/%s exists already: it is %s", v->pool, v->name,
@@ -225,7 +235,10 @@ static int create_again(struct model *m, struct volume *v, const struct command 
 		return 0;
 	}
 	v->again = true;
-	return volume_order(m, v, OP_VOLUME_CREATE, ret_err);
+	rc = volume_order(m, v, OP_VOLUME_CREATE, ret_err);
+	if (rc == 0)
+		volume_tell_worker(m, v);
+	return rc;
 }
 
 int pool_check_ours(const struct model *m, const char *pool, struct err *ret_err)
@@ -534,6 +547,8 @@ static void order_delete(struct model *m, struct volume *v, const struct command
 		v->task->wipe = c->wipe;
 	if (v->state != VOLUME_DELETING)
 		volume_set_state(m, v, VOLUME_DELETING, apply_signed(m, c, NO_NOTICE));
+	else if (v->operation)
+		volume_tell_worker(m, v);
 }
 
 void volume_delete_later(struct model *m, struct volume *v, struct notice cause)

@@ -56,6 +56,20 @@ static int order(struct arena *a, struct command c)
 	return arena_apply(a, &c);
 }
 
+static void test_no_change_leaves_no_event(void **state)
+{
+	struct arena *a = *state;
+	uint64_t next;
+
+	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
+	assert_int_equal(order(a, change(a, 256, false)), 0);
+	next = a->m->next_event;
+	assert_int_equal(order(a, change(a, 256, false)), 0);
+	assert_int_equal(a->m->next_event, next);
+	assert_int_equal(order(a, change(a, 300, false)), 0);
+	assert_int_equal(a->m->next_event, next + 1);
+}
+
 static void test_next_start(void **state)
 {
 	struct arena *a = *state;
@@ -161,6 +175,7 @@ static void test_rename_keeps_rules(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(test_no_change_leaves_no_event, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_next_start, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_end_during_a_change, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_only_some_nodes, setup, teardown),

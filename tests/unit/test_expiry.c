@@ -74,6 +74,7 @@ static void test_one_absence(void **state)
 	assert_true(guard_left_frozen(a->m, arena_guest(a, "web1")));
 	arena_open(a, ALL, ALL);
 	assert_false(guard_left_frozen(a->m, arena_guest(a, "web1")));
+	assert_true(arena_said(a, "its guard has expired"));
 	assert_false(arena_said(a, "ALARM"));
 }
 

@@ -342,6 +342,7 @@ static void test_target_away_at_the_hand_over(void **state)
 	arena_open(a, ALL, ALL);
 	arena_decide(a);
 	assert_int_equal(web(a)->owner.node, 2);
+	assert_true(arena_said(a, "handed over from n1 to n2"));
 	arena_done(a, "web1", OP_ACTIVATE, NULL);
 	arena_is(a, "web1", GUEST_RUNNING, 2);
 	arena_done(b, "web1", OP_SEND, NULL);

@@ -87,6 +87,25 @@ static void test_changes_of_disks(void **state)
 	nothing_is_left(a);
 }
 
+static void test_a_clone_shares_it(void **state)
+{
+	struct arena *a = saved(running());
+	struct guest *machine = mem_new(struct guest);
+
+	(void)state;
+	a->m->level = 9;
+	assert_int_equal(arena_define(a, "clone", 64), 0);
+	*machine = (struct guest){ .name = "clone",
+				   .uuid = arena_guest(a, "clone")->uuid,
+				   .memory_mib = 64,
+				   .spec = mem_strdup("{}") };
+	APPLY(a, .kind = CMD_MEMORY_SHARE, .name = "clone", .from = "web",
+	      .epoch = WEB(a)->saved->index, .guest = machine);
+	assert_non_null(arena_guest(a, "clone")->saved);
+	assert_true(arena_said(a, "will resume from the memory of web"));
+	arena_free(a);
+}
+
 static void test_a_start_that_may_have_run(void **state)
 {
 	struct arena *a = saved(running());
@@ -162,6 +181,7 @@ static void test_a_schedule_of_backups(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(test_changes_of_disks),
+					    cmocka_unit_test(test_a_clone_shares_it),
 					    cmocka_unit_test(test_a_start_that_may_have_run),
 					    cmocka_unit_test(test_a_revert_that_fails),
 					    cmocka_unit_test(test_saves_that_fail),
