@@ -60,7 +60,7 @@ def time_start(node: Node, owner: Node) -> tuple[float, float]:
         if order.wait() or not opened:
             raise LabError("the guest did not start")
     ordered = max(reason["time_us"] for reason in domus(node, "guest", "show", "small")["reasons"]
-                  if reason["text"].startswith("is to run")) / 1e6
+                  if reason["kind"] == "guest.start-requested") / 1e6
     domus(node, "guest", "stop", "small", "--now")
     wait_for(lambda: is_at_rest(owner), 10, "the guest's tap stays")
     return (ended - ordered) * 1000, (ended - began) * 1000

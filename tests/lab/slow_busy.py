@@ -14,5 +14,5 @@ def test_a_busy_guest_is_slowed_down(cluster: Cluster) -> None:
     boot, mark = guest.boot(), cluster.mark()
     guest("yes $(seq 999) | dd of=/one bs=1M count=12 iflag=fullblock; (while :; do dd if=/one of=/dev/null bs=12M; done) >/dev/null 2>&1 &")
     cluster.ask("guest", "migrate", "busy", "n2", "--bandwidth", "8M", "--plain", timeout=600)
-    assert any("begins anew with several streams" in event for event in cluster.events(mark))
+    assert any("starts again with several streams" in event for event in cluster.events(mark))
     assert guest.boot() == boot

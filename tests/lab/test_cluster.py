@@ -544,7 +544,7 @@ def test_a_node_that_is_late_when_all_are_started(cluster: Cluster) -> None:
     for node in cluster.others("n2"):
         node.daemon("corosync", "start")
         node.daemon("agent", "start")
-    cluster.wait_event("n2: is not here yet, as the whole cluster comes up", mark)
+    cluster.wait_event("n2: is missing while the cluster starts", mark)
     for daemon in ("corosync", "agent"):
         cluster.node("n2").daemon(daemon, "start")
     cluster.wait_guest("web1", state="running")
@@ -563,7 +563,7 @@ def test_a_node_that_is_late_when_all_come_up(cluster: Cluster) -> None:
     told = max(fetch.count for fetch in client.stop())
     for name in ("n1", "n2"):
         cluster.lab.boot(name)
-    events = cluster.wait_event("n3: is not here yet, as the whole cluster comes up", mark)
+    events = cluster.wait_event("n3: is missing while the cluster starts", mark)
     keeps(lambda: not fencing(cluster, mark) and cluster.guest("web1")["state"] == "lost" and
           not cluster.processes("web1"), f"n3 is not waited for: {events}", LATE_S)
     cluster.lab.boot("n3")
@@ -587,8 +587,8 @@ def test_the_leader_crashes(cluster: Cluster) -> None:
     print(f"order taken {took:.2f} s after the crash of the leader")
     assert took < ORDER_S
     assert cluster.leader() in {node.name for node in cluster.others(leader)}
-    assert [event.split(": ordered by")[0] for event in cluster.events(mark) if "default/meanwhile" in event] == \
-        ["meanwhile: volume default/meanwhile creating", "meanwhile: volume default/meanwhile ready"]
+    assert [event.split(" (by ")[0] for event in cluster.events(mark) if "default/meanwhile" in event] == \
+        ["meanwhile: creating volume default/meanwhile", "meanwhile: volume default/meanwhile is ready"]
     assert cluster.guest("web1")["state"] == "running"
     cluster.ask("volume", "delete", "meanwhile")
 

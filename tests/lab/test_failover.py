@@ -53,7 +53,7 @@ def test_the_owner_crashes(cluster: Cluster, owner: str) -> None:
     recovered(cluster, before, acknowledged(client), owner, mark)
     assert cluster.node_state(owner)["state"] == "fenced"
     assert cluster.node_state(owner)["proof"]["kind"] == "fenced"
-    assert not [event for event in cluster.events(mark) if "is not here yet" in event]
+    assert not [event for event in cluster.events(mark) if "is missing while the cluster starts" in event]
 
 
 def test_the_node_crashes_that_a_guest_has_just_come_to(cluster: Cluster) -> None:

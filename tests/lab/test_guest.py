@@ -279,7 +279,7 @@ def test_failing_too_often_in_one_place(cluster: Cluster) -> None:
     [(_, [pid])] = cluster.processes().items()
     os.kill(pid, signal.SIGKILL)
     held = cluster.wait_guest(state="held")
-    assert "given up" in held["reason"] and cluster.processes() == {}
+    assert held["reason_kind"] == "guest.held" and cluster.processes() == {}
     cluster.ask("guest", "start", "web1")
     assert cluster.page(other_than=before.boot).count >= before.count
 
@@ -398,7 +398,7 @@ def does_not_start(cluster: Cluster, name: str, *words: str) -> str:
     ({"memory_mib": 8 * 1024 * 1024}, ("fits on no node", "needed")),
     ({"kernel": "/srv/nosuch"}, ("/srv/nosuch",)),
     ({"initrd": "/srv/nosuch"}, ("/srv/nosuch",)),
-    ({"kernel": "/etc/hostname"}, ("the start on",)),
+    ({"kernel": "/etc/hostname"}, ("failed to start on",)),
     ({"nics": [{"bridge": "br9"}]}, ("br9",)),
     ({"cpu": "nosuch"}, ("nosuch",)),
 ], ids=["memory", "kernel", "initrd", "no kernel", "bridge", "cpu"])

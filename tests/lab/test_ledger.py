@@ -81,7 +81,7 @@ def test_a_cluster_out_of_an_export(cluster: Cluster) -> None:
     exported = json.loads(path.read_text())
     assert (exported["index"], exported["digest"]) == (head["index"], head["digest"])
     assert "web1" in [guest["name"] for guest in exported["state"]["model"]["guests"]]
-    cluster.wait_event("its state was exported as of index", 0)
+    cluster.wait_event("ledger exported at index", 0)
     there = refusal(lambda: domus(one, "ledger", "import", EXPORT, "--yes"))
     assert (there.status, "already" in there.text) == (REFUSED, True)
 
@@ -103,7 +103,7 @@ def test_a_cluster_out_of_an_export(cluster: Cluster) -> None:
     assert {guest["name"]: guest["state"] for guest in after["guests"]} == \
         {guest["name"]: guest["state"] for guest in before["guests"]}
     assert cluster.guest("web1")["node"] == "n1" and cluster.page("web1").boot == booted
-    assert any("was born anew from an export of index" in event for event in cluster.events())
+    assert any("created from an export of index" in event for event in cluster.events())
     path.write_bytes(path.read_bytes().replace(b"web1", b"web2", 1))
     changed = refusal(lambda: domus(one, "ledger", "import", EXPORT, "--dry-run"))
     assert (changed.status, "its checksum is wrong" in changed.text) == (REFUSED, True)

@@ -34,7 +34,7 @@ def test_waits_until_ready(cluster: Cluster, rules: Callable[[str], None]) -> No
     cluster.page("db1", page="/ready")
     cluster.wait_guest("db1", ready=True)
     cluster.page("app1")
-    assert "says that it is ready" in [reason["text"] for reason in cluster.ask("why", "db1")["reasons"]]
+    assert "guest.ready" in [reason["kind"] for reason in cluster.ask("why", "db1")["reasons"]]
 
 
 def test_stays_ready(cluster: Cluster) -> None:
@@ -57,8 +57,8 @@ def test_stays_ready(cluster: Cluster) -> None:
     cluster.wait_guest("db1", ready=False)
     assert cluster.page("db1", other_than=boot).boot != boot
     said = [event for event in cluster.events(mark) if "ready" in event]
-    assert said == ["db1: says no more that it is ready", "db1: says that it is ready",
-                    "db1: says no more that it is ready"]
+    assert said == ["db1: no longer reports that it is ready", "db1: reports that it is ready",
+                    "db1: no longer reports that it is ready"]
 
 
 def test_bandwidth(cluster: Cluster, rules: Callable[[str], None]) -> None:

@@ -58,7 +58,7 @@ class Folder:
     def stays(self) -> None:
         mark = self.cluster.mark()
         assert self.changes("diff", 0) == {} and self.run("apply").stdout.endswith("nothing to change\n")
-        assert not [event for event in self.cluster.events(mark) if "ordered by" in event]
+        assert not [event for event in self.cluster.events(mark) if "(by root" in event]
 
 
 def test_a_site_comes_and_changes(cluster):
