@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "guest/info_show.h"
 #include "text.h"
+#include "event_kind.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -42,11 +43,11 @@ void show_node_state(struct buf *out, const json_t *node)
 
 const char *show_reason(const json_t *guest)
 {
-	const char *state = cli_str(guest, "state"), *reason = cli_str(guest, "reason");
-	size_t len = strlen(state);
+	const char *reason = cli_str(guest, "reason");
 
-	return strncmp(reason, state, len) == 0 && strncmp(reason + len, ": ", 2) == 0 ?
-	       reason + len + 2 : reason;
+	return cli_event_kind(guest, "reason_kind") == EVENT_TEXT
+		       ? level8_without_state(reason, cli_str(guest, "state"))
+		       : reason;
 }
 
 /* One line of a list: the whole of a long reason is in `guest show` and `why`. */

@@ -175,13 +175,113 @@ static void test_filter(void **state)
 	json_decref(list);
 }
 
+static size_t count_matches(struct event_filter f)
+{
+	static const char events[] =
+		"[{\"time_us\": 1, \"subject\": \"a\", \"text\": \"defined, ordered by ann on "
+		"n1\"},"
+		" {\"time_us\": 2, \"subject\": \"a\", \"kind\": \"guest.defined\", \"text\": "
+		"\"n2\","
+		"  \"actor\": {\"type\": \"user\", \"name\": \"ann\", \"node\": \"n2\"}},"
+		" {\"time_us\": 3, \"subject\": \"a\", \"kind\": \"guest.crashed\", \"nodes\": "
+		"[\"n2\"],"
+		"  \"actor\": {\"type\": \"cluster\"}, \"text\": \"ordered by ann on n1\"},"
+		" {\"time_us\": 4, \"subject\": \"a\", \"kind\": \"backup.requested\","
+		"  \"actor\": {\"type\": \"backup-job\", \"name\": \"ann\"}}]";
+	json_t *list = json_loads(events, 0, NULL);
+	size_t n;
+
+	event_filter_apply(&f, list);
+	n = json_array_size(list);
+	json_decref(list);
+	return n;
+}
+
+/* Only the sentence of an event without a kind is searched. */
+static void test_typed_filter(void **state)
+{
+	(void)state;
+	assert_int_equal(count_matches((struct event_filter){ .user = "ann" }), 2);
+	assert_int_equal(count_matches((struct event_filter){ .user = "an" }), 0);
+	assert_int_equal(count_matches((struct event_filter){ .node = "n2" }), 1);
+	assert_int_equal(count_matches((struct event_filter){ .kinds = "guest.*" }), 2);
+	assert_int_equal(count_matches((struct event_filter){ .kinds = "text,*.crashed" }), 2);
+	assert_int_equal(count_matches((struct event_filter){ .since_us = 2, .until_us = 4 }), 2);
+	assert_true(event_filter_kinds_exist("guest.crashed,fence.*"));
+	assert_false(event_filter_kinds_exist("guest.crashed,guest"));
+	assert_false(event_filter_kinds_exist("cause.*"));
+	assert_false(event_filter_kinds_exist(""));
+}
+
+/* A user's request names the user, and what policy does for it does not. */
+static void test_actor(void **state)
+{
+	struct command stop = { .kind = CMD_GUEST_WANT,
+				.name = "web1",
+				.desired = DESIRED_STOPPED };
+	struct arena *a = begin();
+
+	(void)state;
+	a->m->level = 9;
+	command_sign(&stop, a->m->level, "ann", 2, "n2");
+	assert_int_equal(arena_apply(a, &stop), 0);
+	assert_string_equal(arena_reason(a, arena_guest(a, "web1")).text,
+			    "stop requested (by ann on n2)");
+	arena_decide(a);
+	assert_int_equal(event_kind_of(&newest(a->m)->body), EVENT_GUEST_STOPPING);
+	assert_int_equal(newest(a->m)->body.actor.type, ACTOR_CLUSTER);
+	assert_string_equal(newest(a->m)->body.state, "stopping");
+	arena_free(a);
+}
+
+static void test_drain_that_fails(void **state)
+{
+	struct arena *a = begin();
+	const struct guest *g = arena_guest(a, "web1");
+
+	(void)state;
+	a->m->level = 9;
+	assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", 1), 0);
+	for (arena_decide(a); g->state == GUEST_MIGRATING; arena_wait(a, a->conf.drain_retry_us))
+		assert_int_equal(arena_done(a, "web1", OP_PREPARE_IN, "no bridge"), 0);
+	assert_int_equal(event_kind_of(&newest(a->m)->body), EVENT_MIGRATION_DRAIN_BLOCKED);
+	assert_non_null(strstr(arena_reason(a, g).text, "too often; migration of web1 to n"));
+	assert_non_null(strstr(arena_reason(a, g).text, "failed: no bridge"));
+	assert_int_equal(arena_kind(a, CMD_NODE_ACTIVATE, "", 1), 0);
+	assert_string_equal(arena_reason(a, g).text, "n1 takes guests again");
+	arena_free(a);
+}
+
+/* The history has the cause of the fencing, not its whole event. */
+static void test_fencing_history(void **state)
+{
+	struct arena *a = begin();
+
+	(void)state;
+	a->m->level = 9;
+	arena_open(a, N(2) | N(3), N(2) | N(3));
+	arena_decide(a);
+	assert_int_equal(arena_fenced(a, 1, NULL), 0);
+	assert_int_equal(notice_kind(notice_load(a->m->fencings.v->why)),
+			 EVENT_CAUSE_LOST_WITH_GUESTS);
+	assert_int_equal(notice_kind(notice_load(a->m->fencings.v->text)), EVENT_FENCE_SUCCEEDED);
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_repetitions), cmocka_unit_test(test_how_many),
-		cmocka_unit_test(test_who),         cmocka_unit_test(test_fencing_fails),
-		cmocka_unit_test(test_objection),   cmocka_unit_test(test_times),
+		cmocka_unit_test(test_repetitions),
+		cmocka_unit_test(test_how_many),
+		cmocka_unit_test(test_who),
+		cmocka_unit_test(test_fencing_fails),
+		cmocka_unit_test(test_objection),
+		cmocka_unit_test(test_times),
 		cmocka_unit_test(test_filter),
+		cmocka_unit_test(test_typed_filter),
+		cmocka_unit_test(test_actor),
+		cmocka_unit_test(test_drain_that_fails),
+		cmocka_unit_test(test_fencing_history),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -125,10 +125,7 @@ Each node reports only what it sees. Without corosync or quorum, the command run
 
 ## Events
 
-The cluster keeps the newest 10,000 events. The options *--since*, *--guest* and *--node* of *domus events* search all of them. A node's events include those of guests on that node.
-With *--json* and *--follow*, each event is one line: an object with its own *index*.
-
-If a guest or node repeats the same events within 15 minutes, the log keeps only the last round, with a count. The dropped rounds leave gaps in the event numbers.
+*domus events* shows what has happened, and who requested it. See *domus-events*(7).
 
 # RESOURCE USAGE
 

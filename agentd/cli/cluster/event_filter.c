@@ -5,9 +5,10 @@
 #include "base/mem.h"
 #include "base/mono.h"
 #include "cli/cli.h"
+#include "cli/event_kind.h"
 #include "cli/text.h"
 
-#include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -51,32 +52,67 @@ bool event_filter_time(const char *text, int64_t now_us, int64_t *ret_us)
 	return read_age(text, now_us, ret_us);
 }
 
-static bool is_of_name(char c)
+static bool is_known(const char *pattern)
 {
-	return c && (isalnum((unsigned char)c) || strchr("._-", c));
-}
-
-/* Brackets compare all nodes, and "ordered by" tells only where a person sat: neither counts. */
-static bool names_node(const char *text, const char *node)
-{
-	const char *end = text + strcspn(text, "("), *by = strstr(text, "ordered by ");
-
-	if (by && by < end)
-		end = by;
-	for (const char *at = text; (at = strstr(at, node)) && at < end; at++)
-		if ((at == text || !is_of_name(at[-1])) && !is_of_name(at[strlen(node)]))
+	for (enum event_kind kind = 0; kind < EVENT_KIND_MAX; kind++)
+		if (event_kind_severity(kind) != EVENT_SEVERITY_NONE &&
+		    fnmatch(pattern, event_kind_text(kind), 0) == 0)
 			return true;
 	return false;
 }
 
+bool event_filter_kinds_exist(const char *kinds)
+{
+	_cleanup_(mem_freep) char *copy = mem_strdup(kinds);
+
+	for (char *rest = copy; rest;)
+		if (!is_known(strsep(&rest, ",")))
+			return false;
+	return true;
+}
+
+static bool has_kind(const json_t *event, const char *kinds)
+{
+	_cleanup_(mem_freep) char *copy = mem_strdup(kinds);
+
+	for (char *rest = copy; rest;)
+		if (fnmatch(strsep(&rest, ","), event_kind_text(cli_event_kind(event, "kind")),
+			    0) == 0)
+			return true;
+	return false;
+}
+
+static bool has_node(const json_t *event, const char *node)
+{
+	const json_t *name;
+	size_t i;
+
+	json_array_foreach(json_object_get(event, "nodes"), i, name)
+		if (!strcmp(json_string_value(name) ?: "", node))
+			return true;
+	return !strcmp(cli_str(event, "subject"), node) ||
+	       (cli_event_kind(event, "kind") == EVENT_TEXT &&
+		level8_names_node(cli_str(event, "text"), node));
+}
+
+static bool has_user(const json_t *event, const char *user)
+{
+	const json_t *actor = json_object_get(event, "actor");
+
+	if (!json_is_object(actor))
+		return user[0] && !strcmp(level8_user(cli_str(event, "text")).text, user);
+	return actor_type_parse(cli_str(actor, "type")) == ACTOR_USER &&
+	       !strcmp(cli_str(actor, "name"), user);
+}
+
 static bool is_wanted(const struct event_filter *f, const json_t *event)
 {
-	const char *subject = cli_str(event, "subject");
+	int64_t time_us = cli_int(event, "time_us");
 
-	return cli_int(event, "time_us") >= f->since_us &&
-	       (!f->guest || !strcmp(subject, f->guest)) &&
-	       (!f->node || !strcmp(subject, f->node) ||
-		names_node(cli_str(event, "text"), f->node));
+	return time_us >= f->since_us && (!f->until_us || time_us < f->until_us) &&
+	       (!f->guest || !strcmp(cli_str(event, "subject"), f->guest)) &&
+	       (!f->node || has_node(event, f->node)) && (!f->user || has_user(event, f->user)) &&
+	       (!f->kinds || has_kind(event, f->kinds));
 }
 
 void event_filter_apply(const struct event_filter *f, json_t *events)

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Which events a person has asked for: --since, --guest, --node. */
+ * Which events a person has asked for. */
 #ifndef DOMUS_CLI_EVENT_FILTER_H
 #define DOMUS_CLI_EVENT_FILTER_H
 
@@ -8,8 +8,9 @@
 #include <stdint.h>
 
 struct event_filter {
-	int64_t since_us;         /* 0: ever */
-	const char *guest, *node; /* NULL: any */
+	int64_t since_us, until_us;      /* 0: no limit */
+	const char *guest, *node, *user; /* NULL: any */
+	const char *kinds;               /* patterns, separated by commas; NULL: any */
 };
 
 /*
@@ -17,6 +18,9 @@ struct event_filter {
  * "2026-03-01 14:05[:30]", or "14:05[:30]" of the last 24 hours. False for anything else.
  */
 bool event_filter_time(const char *text, int64_t now_us, int64_t *ret_us);
+
+/* Whether each of the patterns in @kinds matches some kind of event. */
+bool event_filter_kinds_exist(const char *kinds);
 
 /* Removes the events that were not asked for from the array. */
 void event_filter_apply(const struct event_filter *f, json_t *events);

@@ -7,6 +7,7 @@
 #include "base/mono.h"
 #include "cli/show.h"
 #include "cli/text.h"
+#include "cli/event_kind.h"
 
 #include <limits.h>
 #include <string.h>
@@ -37,6 +38,16 @@ static json_t *name_of(const struct install *in)
 	return json_pack("{s:s}", "name", in->name);
 }
 
+static bool is_news(const json_t *reason)
+{
+	enum event_kind kind = cli_event_kind(reason, "kind");
+
+	if (kind == EVENT_TEXT)
+		return level8_is_installation(cli_str(reason, "text"));
+	return kind == EVENT_INSTALL_RESTARTED || kind == EVENT_INSTALL_DONE ||
+	       kind == EVENT_INSTALL_STOPPED || kind == EVENT_INSTALL_FAILED;
+}
+
 static void tell_news(struct watch *w, const json_t *guest)
 {
 	struct install *in = w->in;
@@ -45,8 +56,7 @@ static void tell_news(struct watch *w, const json_t *guest)
 	size_t i;
 
 	json_array_foreach(json_object_get(guest, "reasons"), i, reason) {
-		if (cli_int(reason, "index") > told &&
-		    !strncmp(cli_str(reason, "text"), "installation", 12))
+		if (cli_int(reason, "index") > told && is_news(reason))
 			install_say(in, "%s: %s", in->name, cli_str(reason, "text"));
 		if (cli_int(reason, "index") > w->told)
 			w->told = cli_int(reason, "index");
@@ -92,8 +102,11 @@ static void tell_progress(const struct follow *f, const json_t *guest, struct bu
 
 static bool cannot_start(const struct follow *f, const json_t *guest)
 {
-	return is(guest, "state", "held") || (strstr(show_reason(guest), "waits for a node") &&
-					      f->now_us - f->began_us > NO_PLACE_US);
+	enum event_kind kind = cli_event_kind(guest, "reason_kind");
+	bool waits = kind == EVENT_TEXT ? level8_waits_for_node(cli_str(guest, "reason"))
+					: kind == EVENT_GUEST_WAITING_FOR_NODE;
+
+	return is(guest, "state", "held") || (waits && f->now_us - f->began_us > NO_PLACE_US);
 }
 
 /* True when this command ends the installation; @text says why. */

@@ -72,6 +72,9 @@ What a script or an operator may notice after an update from an earlier release:
 *Help and messages are reworded*
 	*domus help* shows one screen, and *domus help all* the full list. Human-readable texts have changed. Commands, options, exit codes and JSON keys have not, so scripts should use *--json*.
 
+*Events have kinds, and are reworded*
+	Once the level has risen, new events and reasons have a _kind_, _fields_ and an _actor_, and many have another sentence. A guest's _reason_ no longer begins with its state. Scripts should select by _kind_; see *domus-events*(7).
+
 *With --json, a failure prints an object*
 	It has the key _error_, where standard output was empty before. Exit codes and standard error are the same.
 
