@@ -60,7 +60,7 @@ The file stops growing after a year. Its size depends on the number of guests th
 History belongs to a guest's uuid. It continues across migrations, restarts, a rename, and a restore of the same guest, also after its deletion.
 A clone, a restore under another name, and a new guest of the same name begin without one. A deleted guest's history is not shown, and expires like any other.
 
-A start, a migration or a restart of the agent can cost the guest one minute's sample. There are no samples while its QEMU does not answer, or its node's agent is down or older than this feature.
+A start, a migration or a restart of the agent can cost the guest one or two samples. There are no samples while its QEMU does not answer, or its node's agent is down or older than this feature.
 
 # STORAGE
 

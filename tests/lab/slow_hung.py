@@ -11,7 +11,7 @@ from pathlib import Path
 from alertkit import Inbox
 from clusterkit import Cluster, keeps
 from guest import kernel
-from labkit import domus
+from labkit import domus, guest_address, wait_for
 from shellkit import Shell
 
 # The guest's kernel has no driver, so the shell sets both stages to a second and starts the timer.
@@ -61,6 +61,9 @@ def test_silent_agent(cluster: Cluster, tmp_path: Path) -> None:
     assert guest(START_AGENT) == ""
     cluster.wait_guest("mute", ready=True)
     left_in_peace("the agent answers")
+    info = wait_for(lambda: (told := cluster.guest("mute")["info"]) and told["addresses_from"] == "agent" and told, 120, "no address")
+    assert (info["addresses"], info["hostname"]) == ([guest_address(cluster.numbers["mute"])], guest("hostname"))
+    assert info["kernel"] == guest("uname -r")
     domain = domus(cluster.node("n1"), "guest", "show", "mute")["domain"]
     with socket.socket(socket.AF_UNIX) as other:
         other.connect(f"/proc/{domain['pid']}/root{domain['serial']}".replace("consoles", "guests").replace(".serial", ".port"))

@@ -10,7 +10,7 @@ from typing import Callable
 
 from clusterkit import REFUSED, Cluster
 from guardkit import bites, freezes, guarded
-from labkit import Lab, wait_for
+from labkit import Lab, domus, wait_for
 from updatekit import hosts, released_agent
 
 LAST_RELEASE = "6b836c10"    # its agents speak version 8
@@ -130,6 +130,7 @@ def test_from_the_last_release(make_lab: Callable[..., Lab], build: Path) -> Non
         host.node.agent("restart")
         cluster.settle()
         assert cluster.run("web1", on=target).boot == boot
+        wait_for(lambda: domus(n1.node, "top")[0]["usage"], 30, f"n1 has no figures of {target}")
     wait_for(lambda: cluster.ask("status")["level"] == 9, 20, "the level does not rise")
     expect(n1.update(), 0, "the update is done")
     assert cluster.page().boot == boot

@@ -9,7 +9,7 @@ import subprocess
 import pytest
 
 from installkit import console, make_iso, notes
-from labkit import GUEST_CMDLINE, DomusFailed, Qmp, wait_for
+from labkit import GUEST_CMDLINE, DomusFailed, Qmp, guest_address, wait_for
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f"
 SMALL = ("--memory", "256M", "--disk-size", "64M", "--format", "raw")
@@ -61,6 +61,7 @@ def test_unattended_with_files_from_windows(cluster, iso, tmp_path, firmware):
                                    "--ssh-key", f"{tmp_path}/key", "--password-file", f"{tmp_path}/password", "--hostname", "shop",
                                    "--kernel-args", f"{GUEST_CMDLINE} a=$b;c", timeout=240).stdout
     assert 'does not know "Debian 99.1.0 amd64 n": Domus takes Debian' in said and "new is installed" in said
+    assert said.splitlines()[-1] == f"log in as domus@{'shop' if 'no address yet' in said else guest_address(1)}"
     cluster.page("new", deadline_s=120)
     answers, guest = notes(cluster.disk("new")), cluster.guest("new")
     assert all(text in answers for text in (f"{KEY} me@pc ", "password $6$", "hostname string shop\n", " a=$b;c"))
@@ -156,7 +157,7 @@ def test_image_from_a_volume(cluster, tmp_path):
     (tmp_path / "key").write_text(KEY)
     (tmp_path / "network").write_text("version: 2\n")
     cluster.ask("volume", "create", "base", "1M")
-    install(cluster, "--image", "base", "--ssh-key", tmp_path / "key", "--network-config", tmp_path / "network", *QUICK)
+    install(cluster, "--image", "base", "--ssh-key", tmp_path / "key", "--network-config", tmp_path / "network", *QUICK, "--no-wait")
     assert cluster.disk("new").stat().st_size == 64 << 20
     assert all(text.encode() in cluster.disk("new-seed").read_bytes() for text in ("CIDATA", KEY, "network-config", "version: 2"))
     cluster.ask("guest", "stop", "new", "--now")

@@ -253,7 +253,8 @@ def test_the_seed_comes_back(cluster, nas, state):
     name, srv = f"cloud-{state}", cluster.lab.folder / "srv"
     subprocess.run(["qemu-img", "create", "-q", "-f", "qcow2", srv / "cloud.qcow2", "1M"], check=True)
     (srv / "answers").write_text("#cloud-config\nhostname: only-in-the-seed\n")
-    cluster.ask("guest", "install", name, "--image", "/srv/cloud.qcow2", "--answers", "/srv/answers", "--os", "generic", "--memory", "32M", "--disk-size", "4M")
+    cluster.ask("guest", "install", name, "--image", "/srv/cloud.qcow2", "--answers", "/srv/answers", "--os", "generic", "--memory", "32M", "--disk-size", "4M",
+                "--bridge", "none")
     if state == "stopped":
         cluster.ask("guest", "destroy", name)
     for _ in range(2):

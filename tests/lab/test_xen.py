@@ -156,7 +156,7 @@ def test_a_cloud_image_becomes_an_hvm_guest(mixed):
     (mixed.lab.folder / "srv/cloud.raw").write_bytes(b"cloud".ljust(1 << 20, b"\0"))
     (mixed.lab.folder / "srv/key.pub").write_text(KEY)
     words = ["guest", "install", "web", "--image", "/srv/cloud.raw", "--ssh-key", "/srv/key.pub", "--disk-size", "2M",
-             "--memory", "64M", "hypervisor=xen"]
+             "--memory", "64M", "--bridge", "none", "hypervisor=xen"]
     for word, why in (("--format=qcow2", "needs a raw disk"), ("type=pvh", '"cloud_init" is not supported')):
         assert why in mixed.node("n1").exec("domus", *words, word, check=False).stderr
     guest = mixed.ask(*words)
