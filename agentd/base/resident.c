@@ -4,6 +4,7 @@
 
 #include <fcntl.h>
 #include <link.h>
+#include <malloc.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
@@ -11,6 +12,7 @@
 
 #define SCORE  "/proc/self/oom_score_adj"
 #define SPARED "-1000"
+#define LARGE_BYTES (512 * 1024)
 
 /* Under a limit, locking all future pages would make a later malloc fail. Capabilities can mislead here. */
 static bool may_lock_all(void)
@@ -44,8 +46,19 @@ static int load_program(struct dl_phdr_info *program, size_t size, void *ctx)
 	return 1; /* the program is the first of the list; its libraries follow */
 }
 
+/*
+ * Once a large block has been freed, glibc would take the next ones from the heap. What is touched
+ * there stays locked after it is freed: that was half of an agent's memory.
+ */
+static void map_large_blocks(void)
+{
+	mallopt(M_MMAP_THRESHOLD, LARGE_BYTES);
+	mallopt(M_TRIM_THRESHOLD, LARGE_BYTES);
+}
+
 bool resident_lock(void)
 {
+	map_large_blocks();
 	if (!may_lock_all() || mlockall(MCL_CURRENT | MCL_FUTURE | MCL_ONFAULT) < 0)
 		return false;
 	dl_iterate_phdr(load_program, NULL);
