@@ -60,6 +60,13 @@ bench-scale:
 	+@$(MAKE) --no-print-directory all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_scale.py
 
+# The history of load with 100 running guests, and an agent's memory: RUNS=N of each.
+BENCHES += bench-tasks
+.PHONY: bench-tasks
+bench-tasks:
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_tasks.py
+
 BENCHES += bench-keep
 .PHONY: bench-keep
 bench-keep:
