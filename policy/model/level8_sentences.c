@@ -3,6 +3,7 @@
  * released versions compare them byte for byte: never change one, and add none for a new kind. */
 #include "policy/level8.h"
 
+/* NOLINTBEGIN(bugprone-suspicious-missing-comma): long sentences are split */
 static const char *const sentences[EVENT_KIND_MAX] = {
 	[EVENT_TEXT] = "{text}",
 	[EVENT_CLUSTER_NAMED] = "is this cluster's name",
@@ -345,6 +346,7 @@ static const char *const sentences[EVENT_KIND_MAX] = {
 	[EVENT_CAUSE_ABOUT] = "{subject}: {cause}",
 	[EVENT_CAUSE_LEFT_OUT] = "{count} left out, see domus events; the last was: {cause}",
 };
+/* NOLINTEND(bugprone-suspicious-missing-comma) */
 
 const char *level8_sentence(enum event_kind kind)
 {

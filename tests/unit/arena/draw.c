@@ -155,7 +155,7 @@ static void draw_owned(struct draw *d, struct command *c)
 		c->policy = mem_strdup(policies[below(d, ARRAY_SIZE(policies))]);
 	if (command_names(c->kind, "guest"))
 		c->guest = draw_definition(d, c->name);
-	if (c->kind == CMD_GUEST_CHANGE)
+	if (c->guest && c->kind == CMD_GUEST_CHANGE)
 		c->guest->change.now = draw_definition(d, c->name);
 }
 

@@ -153,9 +153,9 @@ static void furnish(struct walker *w)
 	struct command start = { .kind = CMD_GUEST_WANT, .name = "a", .desired = DESIRED_RUNNING };
 
 	try_command(w, &pool, false);
-	for (char name = 'a'; name <= 'c'; name++) {
+	for (const char *name = "abc"; *name; name++) {
 		struct command c = {
-			.kind = CMD_VOLUME_ADOPT, .pool = "a", .name = { name }, .size = 4096
+			.kind = CMD_VOLUME_ADOPT, .pool = "a", .name = { *name }, .size = 4096
 		};
 
 		try_command(w, &c, false);
