@@ -280,8 +280,8 @@ EVENT(GUEST_LOST, "guest.lost", ERROR, "{cause}")
 EVENT(GUEST_FENCING_FAILED, "guest.fencing-failed", ERROR,
       "{node} could not be fenced; power it off and run `domus node confirm-off {node}` ({error})",
       "@node", "error")
-EVENT(GUEST_NODE_BACK, "guest.node-back", INFO,
-      "{node} is back without being fenced, and keeps the guest", "@node")
+EVENT(GUEST_NODE_BACK, "guest.node-back", INFO, "{node} is back, not fenced, and keeps the guest",
+      "@node")
 EVENT(GUEST_RELEASED, "guest.released", WARNING, "{node} {cause}", "@node")
 
 /* Migrations; the subject is the guest */
