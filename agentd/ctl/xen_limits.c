@@ -12,20 +12,20 @@
 
 static const struct {
 	enum xen_job job;
-	const char *type; /* that the guest wants; NULL: any */
 	bool borrowed;    /* only while its domain is the one that xl made */
+	const char *type; /* that the guest wants; NULL: any */
 	const char *what, *why;
 } limits[] = {
-	{ XEN_JOB_MIGRATE, "xen:pv", false, "migrate",
+	{ XEN_JOB_MIGRATE, false, "xen:pv", "migrate",
 	  "a PV guest cannot migrate live; set type=pvh and reboot it, or stop it and start it "
 	  "on the other node" },
-	{ XEN_JOB_MIGRATE, "xen:hvm", true, "migrate", REBOOT_FIRST },
-	{ XEN_JOB_SNAPSHOT, NULL, false, "take a snapshot of",
+	{ XEN_JOB_MIGRATE, true, "xen:hvm", "migrate", REBOOT_FIRST },
+	{ XEN_JOB_SNAPSHOT, false, NULL, "take a snapshot of",
 	  "it runs under Xen; stop it first, or use `domus backup create`" },
-	{ XEN_JOB_BACKUP, NULL, true, "back up",
+	{ XEN_JOB_BACKUP, true, NULL, "back up",
 	  "xl started it; reboot or migrate it once, or stop it" },
-	{ XEN_JOB_RESET, NULL, true, "reset", "xl started it; use `domus guest reboot --now`" },
-	{ XEN_JOB_SCREEN, NULL, false, "reach the screen of",
+	{ XEN_JOB_RESET, true, NULL, "reset", "xl started it; use `domus guest reboot --now`" },
+	{ XEN_JOB_SCREEN, false, NULL, "reach the screen of",
 	  "a Xen guest has no screenshots and takes no keys; use its console or VNC" },
 };
 

@@ -119,7 +119,8 @@ def test_what_xen_lacks_is_refused_by_name(mixed):
     assert "cannot migrate live" in define(mixed, type="pv")["warnings"][0]
     mixed.ask("guest", "start", "web", "--on", "n1")
     before = mixed.guest("web")["reasons"]
-    for words, why in ((("guest", "migrate", "web", "n2"), "set type=pvh"), (("guest", "migrate", "web", "--force"), "PV guest"),
+    for words, why in ((("guest", "migrate", "web", "n2"), "set type=pvh"),
+                       (("guest", "migrate", "web", "--force"), "PV guest"),
                        (("snapshot", "create", "web", "s"), "stop it first"),
                        (("guest", "disk", "add", "web", "1M", "--format", "qcow2"), "leave out --format")):
         said = mixed.node("n1").exec("domus", *words, check=False)
@@ -171,7 +172,7 @@ def by_xl(cluster, name, mib=32, adoptable=True):
 
 def adopt(cluster, name, *words, on="n1"):
     return cluster.node(on).exec("env", f"DOMUS_XEN={cluster.lab.program('domus-xen-fake')}", "domus", "guest", "adopt", name,
-                                   *words, check=False)
+                                 *words, check=False)
 
 
 def test_a_guest_that_xl_runs_starts_nowhere(mixed):
