@@ -10,8 +10,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#define SCORE  "/proc/self/oom_score_adj"
-#define SPARED "-1000"
+#define SCORE       "/proc/self/oom_score_adj"
+#define SPARED      "-1000"
 #define LARGE_BYTES (512 * 1024)
 
 /* Under a limit, locking all future pages would make a later malloc fail. Capabilities can mislead here. */

@@ -3,7 +3,6 @@
 #include "show.h"
 
 #include "base/mem.h"
-#include "guest/info_show.h"
 #include "text.h"
 #include "event_kind.h"
 
@@ -156,10 +155,17 @@ void show_nodes(struct cli *cli, const json_t *nodes)
 	text_table_free(&t);
 }
 
+const char *show_address(const json_t *guest)
+{
+	const json_t *all = json_object_get(json_object_get(guest, "info"), "addresses");
+
+	return json_string_value(json_array_get(all, 0)) ?: "";
+}
+
 static bool has_addresses(const json_t *guests)
 {
 	for (size_t i = 0; i < json_array_size(guests); i++)
-		if (*info_address(json_array_get(guests, i)))
+		if (*show_address(json_array_get(guests, i)))
 			return true;
 	return false;
 }
@@ -185,7 +191,7 @@ void show_guests(struct cli *cli, const json_t *guests, int64_t now_us)
 		text_cell(&t, cli_str(guest, "node"));
 		text_cellf(&t, "%" PRId64 " MiB", cli_int(guest, "memory_mib"));
 		if (addresses)
-			text_cell(&t, info_address(guest));
+			text_cell(&t, show_address(guest));
 		text_cell(&t, buf_cstr(&since));
 		reason_cell(&t, show_reason(guest));
 	}

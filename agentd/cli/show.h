@@ -15,6 +15,8 @@ void show_guests(struct cli *cli, const json_t *guests, int64_t now_us);
 void show_guest_state(struct buf *out, const json_t *guest);
 /* What a guest's newest reason says beyond its state: policy begins many with "STATE: ". */
 const char *show_reason(const json_t *guest);
+/* The address to log in to; "" if none is known. It belongs to @guest. */
+const char *show_address(const json_t *guest);
 /* "online", "online, draining", "lost, silent" */
 void show_node_state(struct buf *out, const json_t *node);
 /*

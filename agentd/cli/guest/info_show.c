@@ -10,11 +10,6 @@ static const json_t *info_list(const json_t *guest, const char *key)
 	return json_object_get(json_object_get(guest, "info"), key);
 }
 
-const char *info_address(const json_t *guest)
-{
-	return json_string_value(json_array_get(info_list(guest, "addresses"), 0)) ?: "";
-}
-
 static void put_addresses(struct buf *out, const json_t *guest)
 {
 	json_t *address;

@@ -5,8 +5,6 @@
 
 #include "cli/cli.h"
 
-/* The address to log in to; "" if none is known. It belongs to @guest. */
-const char *info_address(const json_t *guest);
 /* The lines of `guest show`. */
 void info_show(struct cli *cli, const json_t *guest, int64_t now_us);
 /* The table of `guest list --verbose`. */

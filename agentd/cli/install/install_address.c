@@ -4,7 +4,7 @@
 #include "install.h"
 
 #include "base/mono.h"
-#include "cli/guest/info_show.h"
+#include "cli/show.h"
 
 #include <unistd.h>
 
@@ -26,7 +26,7 @@ static bool expects_address(const struct install *in, const json_t *guest)
 
 static bool still_waits(const struct install *in, const struct reply *r, int64_t until_us)
 {
-	return !*info_address(r->result) && r->now_us < until_us && !scratch_signal(&in->scratch) &&
+	return !*show_address(r->result) && r->now_us < until_us && !scratch_signal(&in->scratch) &&
 	       !strcmp(cli_str(r->result, "desired"), "running");
 }
 
@@ -49,7 +49,7 @@ void install_await_address(struct install *in, struct reply *shown)
 
 void install_tell_login(struct install *in, const json_t *guest)
 {
-	const char *address = info_address(guest);
+	const char *address = show_address(guest);
 
 	if (!*address && expects_address(in, guest))
 		install_say(in, "%s has no address yet; `domus guest show %s` will have it",
