@@ -48,13 +48,15 @@ bool xen_refuses(const struct model *m, const struct guest *g, enum xen_job job,
 bool xen_autostart_file(const struct host_facts *host, const char *guest,
 			char ret[static MODEL_PATH_MAX])
 {
+	const struct line config = LINE(guest, ".cfg"); /* xendomains starts NAME.cfg.old too */
+
 	for (const char *line = host->xen_starts, *end; (end = strchr(line, '\n'));
 	     line = end + 1) {
 		const char *name;
 
 		snprintf(ret, MODEL_PATH_MAX, "%.*s", (int)(end - line), line);
 		name = basename(ret);
-		if (!strcmp(name, guest) || !strcmp(name, SAY(guest, ".cfg")))
+		if (!strcmp(name, guest) || !strncmp(name, config.text, strlen(config.text)))
 			return true;
 	}
 	return false;

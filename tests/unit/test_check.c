@@ -489,6 +489,8 @@ static void test_xen(void **state)
 	map_put(f->facts.model->guests, g->name, g);
 	STRCPY(host->xen_starts, "/etc/xen/auto/web10.cfg\n/etc/xen/auto/web1.cfg\n");
 	finds(f, SEVERITY_ERROR, "this node", "/etc/xen/auto/web1.cfg would start guest web1");
+	STRCPY(host->xen_starts, "/etc/xen/auto/web1.cfg.old\n");
+	finds(f, SEVERITY_ERROR, "this node", "/etc/xen/auto/web1.cfg.old would start guest web1");
 }
 
 /* A missing program is named with its package, unless this node has no use for it. */
