@@ -21,7 +21,7 @@ struct several {
 	struct reply stamp; /* of the last answer; owns nothing */
 };
 
-static bool is_pattern(const char *word)
+bool several_is_pattern(const char *word)
 {
 	return strpbrk(word, "*?[");
 }
@@ -47,7 +47,8 @@ static int choose_by(struct cli *cli, const char *word, const json_t *list, json
 		return 0;
 	return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
 			 "%s %s: no guest %s %s, so nothing was requested; see `domus guest list`",
-			 cli->noun, cli->verb->name, is_pattern(word) ? "fits" : "is called", word);
+			 cli->noun, cli->verb->name,
+			 several_is_pattern(word) ? "fits" : "is called", word);
 }
 
 static int choose(struct cli *cli)
@@ -123,7 +124,7 @@ int several_run(struct cli *cli)
 	struct chosen *g;
 	int ret;
 
-	if (cli->n_args == 1 && !is_pattern(cli->args[0]))
+	if (cli->n_args == 1 && !several_is_pattern(cli->args[0]))
 		return cli->verb->run(cli);
 	if (cli_flag(cli, OPT_IF_REVISION) || cli_flag(cli, OPT_KEY))
 		return cli_error(cli, EXIT_USAGE,

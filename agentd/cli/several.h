@@ -14,6 +14,9 @@
  */
 int several_run(struct cli *cli);
 
+/* Whether @word has wildcards, and so need not be a name. */
+bool several_is_pattern(const char *word);
+
 typedef int several_fn(struct cli *cli, void *state);
 /*
  * The last step of a handler that waits for its order. @wait gets a copy of @state after the orders

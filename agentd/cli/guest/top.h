@@ -15,6 +15,9 @@ void top_cell_bytes(struct text_table *t, double bytes);
 /* top_history.c: `top --since`. */
 cli_fn top_history;
 
+/* top_chart.c: the keys of all metrics, in the order of the CSV columns; NULL after the last. */
+const char *top_metric_key(size_t i);
+
 /* top_chart.c: how many points fit into a line; a table for each kind; all about one series. */
 int top_chart_points(const struct cli *cli);
 void top_print_overview(struct cli *cli, const json_t *series);

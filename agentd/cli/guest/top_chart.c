@@ -42,6 +42,11 @@ static const struct metric {
 };
 enum { CPU, WAIT, MEMORY, READ, WRITE, READS, WRITES, IN, OUT, USED, SIZE };
 
+const char *top_metric_key(size_t i)
+{
+	return i < ARRAY_SIZE(metrics) ? metrics[i].key : NULL;
+}
+
 int top_chart_points(const struct cli *cli)
 {
 	struct winsize size = { 0 };

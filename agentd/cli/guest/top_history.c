@@ -4,6 +4,7 @@
 
 #include "base/mono.h"
 #include "cli/cluster/event_filter.h"
+#include "cli/several.h"
 
 #include <inttypes.h>
 #include <sys/param.h>
@@ -25,25 +26,14 @@ static void fetch_clear(struct fetch *f)
 	reply_clear(&f->last);
 }
 
-static bool is_pattern(const char *text)
-{
-	return strpbrk(text, "*?[");
-}
-
 static int set_time(struct fetch *f, enum cli_option option, const char *key)
 {
-	const char *text = f->cli->options[option];
-	int64_t us;
+	int64_t us = 0;
+	int ret = event_filter_option(f->cli, option, f->last.now_us, &us);
 
-	if (!text)
-		return 0;
-	if (!event_filter_time(text, f->last.now_us, &us))
-		return cli_error(f->cli, EXIT_USAGE,
-				 "top: %s %s is not a valid time; use 10min, 2h, 1d, 14:05 or "
-				 "\"2026-03-01 14:05\"",
-				 cli_options[option].name, text);
-	json_object_set_new(f->span, key, json_integer(MAX(us, 1)));
-	return 0;
+	if (ret == 0 && cli_flag(f->cli, option))
+		json_object_set_new(f->span, key, json_integer(MAX(us, 1)));
+	return ret;
 }
 
 static int set_span(struct fetch *f)
@@ -84,7 +74,7 @@ static int fetch(struct fetch *f, const char *kind, const char *match)
 	int ret = 0;
 
 	while (match && (ret = ask(f, kind, match, after)) == 0) {
-		if (!is_pattern(match) &&
+		if (!several_is_pattern(match) &&
 		    !json_array_size(json_object_get(f->last.result, "series")))
 			return cli_fail(f->cli, REPLY_NOT_FOUND,
 					"%s: no such %s; see `domus %s list`", match, kind, kind);
@@ -107,20 +97,6 @@ static int fetch_chosen(struct fetch *f)
 		ret = fetch(f, "guest", cli->args[i]);
 	return ret ?: fetch(f, "pool", all ?: cli->options[OPT_POOL]);
 }
-
-static const char *const columns[] = {
-	"cpu_us_per_s",
-	"cpu_wait_us_per_s",
-	"resident_bytes",
-	"disk_read_bytes_per_s",
-	"disk_written_bytes_per_s",
-	"disk_reads_per_s",
-	"disk_writes_per_s",
-	"net_received_bytes_per_s",
-	"net_sent_bytes_per_s",
-	"used_bytes",
-	"total_bytes",
-};
 
 /* A node's name may have a comma or a quote. */
 static void put_field(struct buf *line, const char *text)
@@ -148,8 +124,9 @@ static bool print_point(FILE *out, const json_t *one, size_t point)
 	strftime(stamp, sizeof(stamp), "%FT%TZ", &tm);
 	put_field(&line, cli_str(one, "kind"));
 	put_field(&line, cli_str(one, "name"));
-	for (size_t i = 0; i < ARRAY_SIZE(columns); i++) {
-		const json_t *metric = json_object_get(json_object_get(one, "metrics"), columns[i]);
+	for (size_t i = 0; top_metric_key(i); i++) {
+		const json_t *metric =
+			json_object_get(json_object_get(one, "metrics"), top_metric_key(i));
 		const json_t *value = json_array_get(json_object_get(metric, "values"), point);
 
 		exists |= value != NULL;
@@ -169,8 +146,8 @@ static void print_csv(FILE *out, const json_t *series)
 	size_t i;
 
 	fputs("time,kind,name", out);
-	for (i = 0; i < ARRAY_SIZE(columns); i++)
-		fprintf(out, ",%s", columns[i]);
+	for (i = 0; top_metric_key(i); i++)
+		fprintf(out, ",%s", top_metric_key(i));
 	fputc('\n', out);
 	json_array_foreach(series, i, one)
 		for (size_t point = 0; print_point(out, one, point); point++)
