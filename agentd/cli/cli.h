@@ -40,6 +40,7 @@ enum cli_option {
 	OPT_AFTER,
 	OPT_SINCE,
 	OPT_UNTIL,
+	OPT_KIND,
 	OPT_CSV,
 	OPT_GUEST,
 	OPT_NODE,

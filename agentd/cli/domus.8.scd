@@ -124,10 +124,10 @@ Options may appear anywhere after _COMMAND_.
 	Check this node's configuration; run it on every node. Each finding explains why it matters and how to fix it; *domus-cluster*(7) lists the checks.
 	The exit status is 0 with notes only, 1 with warnings and 2 with errors. Usage errors, 7 and 8 apply as usual.
 
-*events* [*--follow*] [*--after* _N_] [*--since* _TIME_] [*--guest* _GUEST_] [*--node* _NODE_]
+*events* [*--follow*] [*--after* _N_] [*--since* _TIME_] [*--until* _TIME_] [*--guest* _GUEST_] [*--node* _NODE_] [*--kind* _KIND_,...] [*--user* _NAME_]
 	Show the event log, newest last: the last 50 events, or all after event _N_. *--follow* keeps printing new events.
 	_TIME_ is an age (*90s*, *10min*, *2h*, *1d*) or a local time (*14:05*, *2026-03-01*, *"2026-03-01 14:05"*).
-	See *domus-cluster*(7) for retention and filters.
+	See *domus-events*(7) for the filters and all kinds of events.
 
 *why* _GUEST_|_NODE_
 	Explain what was done with a guest or node, with the number of each event. For a guest, also show how each node rates as a placement.
@@ -640,4 +640,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-rules*(5), *domus-site*(5), *domus-alerts*(7), *domus-api*(7), *domus-backup*(7), *domus-cluster*(7), *domus-copies*(7), *domus-fencing*(7), *domus-formats*(7), *domus-guard*(7), *domus-history*(7), *domus-install*(7), *domus-migration*(7), *domus-storage*(7), *domus-template*(7), *domus-timing*(7), *domus-update*(7)
+*domus-guest*(5), *domus-rules*(5), *domus-site*(5), *domus-alerts*(7), *domus-api*(7), *domus-backup*(7), *domus-cluster*(7), *domus-copies*(7), *domus-events*(7), *domus-fencing*(7), *domus-formats*(7), *domus-guard*(7), *domus-history*(7), *domus-install*(7), *domus-migration*(7), *domus-storage*(7), *domus-template*(7), *domus-timing*(7), *domus-update*(7)

@@ -82,7 +82,7 @@ NODE
 	node.show adds _guard_, as guard.status has it; so do lists while the guard is on.
 
 GUEST
-	{name, state, desired, node, memory_mib, vcpus, wants_move, wanted_node, since_us, drains_again_us, reason, ready, move, manager, resource}.
+	{name, state, desired, node, memory_mib, vcpus, wants_move, wanted_node, since_us, drains_again_us, reason, reason_kind, ready, move, manager, resource}.
 	Only the guest's own node gives the _state_ frozen. _manager_ is domus, pacemaker or nobody; _resource_ is null or the resource of Pacemaker that made the last request.
 	_ready_ is null for a guest without guest_agent. _move_ is null or {phase, from, to, sent, loaded, began_us, downtime_ms, total_ms, progress}, and
 	_progress_, which only the source reports, {sent_bytes, total_bytes, remaining_bytes}. _drains_again_us_ is 0, or the time at which a migration away from a
@@ -106,6 +106,9 @@ VOLUME
 	{pool, name, size, state, reason, access, guest, guests, nodes, format, sparse, shared, base, doing, per_cent, snapshots:[{name, size, time_us}]}.
 	_base_ is null or the volume of its pool that it is a linked clone of. _doing_ is null or its current task. _guests_ are all that are defined with
 	it, and _guest_ is null or one of them. Where they apply it has _created_ (a ledger index), _created\_empty_, and _out\_of\_reach_ (no online node reaches it).
+
+EVENT
+	{seq, index, time_us, subject, kind, severity, actor, fields, cause?, nodes, state, text, count?, first_us?}; see *domus-events*(7).
 
 BACKUP
 	Its backup.json, with _directory_, _ours_, and where they apply _owner_ (the guest's current name), _namesake_, _expired_ and _problem_.

@@ -16,7 +16,7 @@ METHOD(CHECK, check, "check", READ,
        "{node, errors, warnings, notes, findings:[{severity, about, what, why, do}]}: what is set "
        "up unwisely on this node, and in the cluster as it sees it")
 METHOD(EVENTS, events, "events", READ,
-       "{events:[{seq, index, time_us, subject, text, count?, first_us?}], last}; the newest, or "
+       "{events:[EVENT], last}; the newest, or "
        "those after a number. An event with a count stands for that many since first_us, and the "
        "earlier ones leave gaps in seq",
        MAY_NUMBER(after, 0, INT64_MAX), MAY_NUMBER(max, 1, PROTO_EVENTS_MAX))
@@ -26,8 +26,8 @@ METHOD(EVENTS_WAIT, events_wait, "events.wait", READ,
        NEEDS_NUMBER(after, 0, INT64_MAX), MAY_NUMBER(index, 0, INT64_MAX),
        MAY_NUMBER(timeout_ms, 1, PROTO_WAIT_MAX_MS))
 METHOD(WHY, why, "why", READ,
-       "{name, state, desired, node, ready, reasons:[{index, time_us, text, seq?, count?, "
-       "first_us?}]}",
+       "{name, state, desired, node, ready, reasons:[EVENT]}; a reason has no subject, and a seq "
+       "only while its event is kept",
        NEEDS_AS(NAME, "guest", name))
 METHOD(REQUEST, request_outcome, "request", READ,
        "what became of an order: {outcome:\"applied\", index}, {outcome:\"not-seen\"}, or the "

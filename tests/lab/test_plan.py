@@ -103,3 +103,16 @@ def test_status_is_short_and_events_can_be_chosen(cluster: Cluster) -> None:
     events = cluster.ask("events", "--guest", "web1", "--node", "n2", "--since", "1h")["events"]
     assert {event["subject"] for event in events} == {"web1"}
     assert events[-1]["seq"] == cluster.ask("why", "web1")["reasons"][-1]["seq"]
+
+
+def test_events_are_chosen_by_kind_user_and_end(cluster: Cluster) -> None:
+    """Each filter alone leaves some events out, and a mistyped one is a usage error."""
+    cluster.run("web2", on="n2")
+    cluster.settle()
+    started = cluster.ask("events", "--kind", "guest.started")["events"]
+    assert {event["kind"] for event in started} == {"guest.started"}
+    by_root = cluster.ask("events", "--user", "root")["events"]
+    assert {event["actor"]["name"] for event in by_root} == {"root"}
+    assert cluster.ask("events", "--until", "1d")["events"] == []
+    for wrong in (("--kind", "guest.strated"), ("--until", "yesterday"), ("--until", "1h", "--follow")):
+        assert cluster.node("n1").exec("domus", "events", *wrong, check=False).returncode == 2

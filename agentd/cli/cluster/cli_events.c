@@ -89,18 +89,42 @@ static int ask_after(struct cli *cli, int64_t after, struct reply *ret)
 	return r;
 }
 
+#define FILTERS (OPT(SINCE) | OPT(UNTIL) | OPT(GUEST) | OPT(NODE) | OPT(KIND) | OPT(USER))
+
+static bool has_filter(const struct cli *cli)
+{
+	for (int o = 0; o < OPT_MAX; o++)
+		if ((FILTERS & OPT_BIT(o)) && cli->options[o])
+			return true;
+	return false;
+}
+
+/* Ages count back from @now_us. */
+static int read_filter(struct cli *cli, int64_t now_us, struct event_filter *ret)
+{
+	*ret = (struct event_filter){ .guest = cli->options[OPT_GUEST], .node = cli->options[OPT_NODE],
+				      .user = cli->options[OPT_USER], .kinds = cli->options[OPT_KIND] };
+	if (ret->kinds && !event_filter_kinds_exist(ret->kinds))
+		return cli_error(cli, EXIT_USAGE, "events: --kind %s names an unknown kind; `man domus-events` lists them", ret->kinds);
+	return event_filter_option(cli, OPT_SINCE, now_us, &ret->since_us) ?:
+	       event_filter_option(cli, OPT_UNTIL, now_us, &ret->until_us);
+}
+
 static int ask(struct cli *cli, struct reply *ret)
 {
 	const char *text = cli->options[OPT_AFTER];
+	struct event_filter unused;
 	char *rest = NULL;
 	int64_t after;
 
 	*ret = (struct reply){ 0 };
 	if (cli_flag(cli, OPT_FOLLOW) && cli_flag(cli, OPT_CURRENT))
 		return cli_error(cli, EXIT_USAGE, "events: --current cannot be combined with --follow");
-	if (cli_flag(cli, OPT_SINCE) && !event_filter_time(cli->options[OPT_SINCE], 0, &after))
-		return cli_error(cli, EXIT_USAGE, "events: --since %s is not a valid time; use 10min, 2h, 1d, 14:05 or \"2026-03-01 14:05\"", cli->options[OPT_SINCE]);
-	if (!text && (cli_flag(cli, OPT_SINCE) || cli_flag(cli, OPT_GUEST) || cli_flag(cli, OPT_NODE)))
+	if (cli_flag(cli, OPT_FOLLOW) && cli_flag(cli, OPT_UNTIL))
+		return cli_error(cli, EXIT_USAGE, "events: --until cannot be combined with --follow");
+	if (read_filter(cli, 0, &unused) != 0)
+		return EXIT_USAGE;
+	if (!text && has_filter(cli))
 		text = "0";
 	if (!text)
 		return cli_call(cli, METHOD_EVENTS, NULL, ret);
@@ -130,13 +154,13 @@ static void tell(struct cli *cli, const struct reply *r)
 
 static int run_events(struct cli *cli)
 {
-	struct event_filter filter = { .guest = cli->options[OPT_GUEST], .node = cli->options[OPT_NODE] };
+	struct event_filter filter = { 0 };
 	struct reply r;
 	int ret = ask(cli, &r);
 	int64_t last = cli_int(r.result, "last");
 
-	if (cli_flag(cli, OPT_SINCE))
-		event_filter_time(cli->options[OPT_SINCE], r.now_us, &filter.since_us);
+	if (ret == 0)
+		read_filter(cli, r.now_us, &filter);
 	event_filter_apply(&filter, json_object_get(r.result, "events"));
 	if (ret == 0)
 		tell(cli, &r);
@@ -145,7 +169,7 @@ static int run_events(struct cli *cli)
 }
 
 const struct cli_verb cli_events_verbs[] = {
-	{ "", "[--follow] [--after N]", 0, 0, OPT(FOLLOW) | OPT(AFTER) | OPT(SINCE) | OPT(GUEST) | OPT(NODE) | OPT(CURRENT), "show the event log",
+	{ "", "[--follow] [--after N]", 0, 0, OPT(FOLLOW) | OPT(AFTER) | FILTERS | OPT(CURRENT), "show the event log",
 	  run_events, 0 },
 	{ 0 }
 };

@@ -4,7 +4,6 @@
 
 #include "base/mem.h"
 #include "base/mono.h"
-#include "cli/cli.h"
 #include "cli/event_kind.h"
 #include "cli/text.h"
 
@@ -50,6 +49,18 @@ bool event_filter_time(const char *text, int64_t now_us, int64_t *ret_us)
 		if (read_clock(text, forms[i], now_us, ret_us))
 			return true;
 	return read_age(text, now_us, ret_us);
+}
+
+int event_filter_option(struct cli *cli, enum cli_option option, int64_t now_us, int64_t *ret_us)
+{
+	const char *text = cli->options[option];
+
+	if (!text || event_filter_time(text, now_us, ret_us))
+		return 0;
+	return cli_error(cli, EXIT_USAGE,
+			 "%s: %s %s is not a valid time; use 10min, 2h, 1d, 14:05 or "
+			 "\"2026-03-01 14:05\"",
+			 cli->noun, cli_options[option].name, text);
 }
 
 static bool is_known(const char *pattern)

@@ -3,6 +3,8 @@
 #ifndef DOMUS_CLI_EVENT_FILTER_H
 #define DOMUS_CLI_EVENT_FILTER_H
 
+#include "cli/cli.h"
+
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
@@ -18,6 +20,9 @@ struct event_filter {
  * "2026-03-01 14:05[:30]", or "14:05[:30]" of the last 24 hours. False for anything else.
  */
 bool event_filter_time(const char *text, int64_t now_us, int64_t *ret_us);
+
+/* The same for the value of @option; without one, @ret_us stays. Returns 0, or EXIT_USAGE after a message. */
+int event_filter_option(struct cli *cli, enum cli_option option, int64_t now_us, int64_t *ret_us);
 
 /* Whether each of the patterns in @kinds matches some kind of event. */
 bool event_filter_kinds_exist(const char *kinds);
