@@ -5,7 +5,7 @@
  *
  * CMD_KIND is applied by apply_HANDLER (policy/apply). `level` is the ledger level before which it may
  * not be proposed, 0: none. `fields` are the members of struct command that it uses beside reason,
- * actor, as_of, reads and keys; all others stay zero.
+ * actor, as_of, reads, keys and by_task; all others stay zero.
  *
  * A row's place is the command's number in every ledger: a new row goes to the end, and none is ever
  * taken away. This file is included with COMMAND defined by whoever needs a part of the rows. */
@@ -339,3 +339,20 @@ COMMAND(GUEST_RESTORE, guest_restore, "guest-restore", 9,
 	"monthly keep_last hourly")
 /* people; detail: a recovery_state */
 COMMAND(GUEST_RECOVERY, guest_recovery, "guest-recovery", 9, "name detail")
+
+/* ---- tasks; operation: the task's id ---- */
+
+/* people; detail: its kind; node, incarnation: where its process is to run */
+COMMAND(TASK_SUBMIT, task_submit, "task-submit", 9, "node incarnation detail")
+/* a task's process; detail: an enum object_type; ok: that guest is new, and goes unless it is started */
+COMMAND(TASK_CLAIM, task_claim, "task-claim", 9, "detail pool name ok")
+/* a task's process; the volume is to go with the guest or template that it deletes next */
+COMMAND(TASK_DISCARD, task_discard, "task-discard", 9, "pool name")
+/* a task's process; what it has created so far stays, whatever follows */
+COMMAND(TASK_KEEP, task_keep, "task-keep", 9, "")
+/* people */
+COMMAND(TASK_CANCEL, task_cancel, "task-cancel", 9, "operation")
+/* its agent, which gives `node`, or policy; ok: the process has exited with code `size`; reason: its result */
+COMMAND(TASK_END, task_end, "task-end", 9, "operation node ok size")
+/* policy; removes one thing that it has left behind */
+COMMAND(TASK_CLEAN, task_clean, "task-clean", 9, "operation")

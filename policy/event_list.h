@@ -45,6 +45,24 @@ EVENT(ALERT_TEST_REQUESTED, "alert.test-requested", INFO,
 EVENT(ALERT_FAILED, "alert.failed", WARNING, "an alert for {recipient} failed on {node}: {error}",
       "recipient", "@node", "error")
 
+/* Tasks with a process; the subject is the cluster, or what the task has left behind */
+EVENT(TASK_STARTED, "task.started", INFO, "task {task} ({kind} {object}) started", "#task", "kind",
+      "object")
+EVENT(TASK_DONE, "task.done", INFO, "task {task} ({kind} {object}) is done", "#task", "kind",
+      "object")
+EVENT(TASK_FAILED, "task.failed", WARNING, "task {task} ({kind} {object}) failed[: {cause}]",
+      "#task", "kind", "object")
+EVENT(TASK_LOST, "task.lost", WARNING, "task {task} ({kind} {object}) is lost[: {cause}]", "#task",
+      "kind", "object")
+EVENT(TASK_CANCEL_REQUESTED, "task.cancel-requested", INFO,
+      "task {task} ({kind} {object}) is being cancelled", "#task", "kind", "object")
+EVENT(TASK_CANCELLED, "task.cancelled", INFO, "task {task} ({kind} {object}) is cancelled", "#task",
+      "kind", "object")
+EVENT(TASK_LEFT_GUEST, "task.left-guest", INFO,
+      "task {task} ended before it started this guest; removing it", "#task")
+EVENT(TASK_LEFT_VOLUME, "task.left-volume", INFO,
+      "task {task} left volume {pool}/{volume} behind; deleting it", "#task", "pool", "volume")
+
 /* Updates; the subject is the cluster, or the node of a step */
 EVENT(UPDATE_STARTED, "update.started", INFO, "update started")
 EVENT(UPDATE_DRY_RUN_STARTED, "update.dry-run-started", INFO, "dry run of an update started")
@@ -607,6 +625,12 @@ EVENT(CAUSE_FOR_MEMORY, "cause.for-memory", NONE, "for the memory of {guest}", "
 EVENT(CAUSE_MEMORY_UNUSED, "cause.memory-unused", NONE, "no guest needs this memory any more")
 EVENT(CAUSE_ADOPTED, "cause.adopted", NONE, "adopted from the pool")
 EVENT(CAUSE_CANCELLED, "cause.cancelled", NONE, "its creation was cancelled")
+EVENT(CAUSE_TASK_NODE_GONE, "cause.task-node-gone", NONE, "its node {node} went down", "@node")
+EVENT(CAUSE_TASK_AGENT_GONE, "cause.task-agent-gone", NONE, "its agent was restarted")
+EVENT(CAUSE_TASK_KILLED, "cause.task-killed", NONE, "its process was killed by signal {signal}",
+      "#signal")
+EVENT(CAUSE_TASK_ABANDONED, "cause.task-abandoned", NONE,
+      "the ledger was imported or forced open; its volumes stay")
 
 /* Parts of alerts that quote an event */
 EVENT(CAUSE_HAD_GUESTS, "cause.had-guests", NONE, "it had {guests}; {cause}", "guests")

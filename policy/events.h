@@ -20,6 +20,8 @@ enum event_kind event_kind_of(const struct event_body *body);
 struct sentence event_sentence(const struct model *m, const struct event_body *body);
 /* The same without the state; an EVENT_TEXT keeps it. */
 struct sentence event_brief(const struct model *m, const struct event_body *body);
+/* Adds the key actor to an open object. */
+void actor_json(struct jsonw *j, const struct model *m, const struct actor *actor);
 /* Adds the keys actor, kind, fields, cause, nodes, severity, state and text to an open object. */
 void event_body_json(struct jsonw *j, const struct model *m, const struct event_body *body);
 

@@ -15,6 +15,7 @@
 #include "policy/model/model_event.h"
 #include "policy/model/model_fence.h"
 #include "policy/model/model_guard.h"
+#include "policy/model/model_task.h"
 #include "policy/model/model_template.h"
 #include "policy/model/model_update.h"
 
@@ -625,6 +626,8 @@ struct model {
 	VEC(struct repository_task) repository_tasks;	/* the newest last */
 	VEC(struct backup_job) backup_jobs;
 	VEC(struct request_key) keys;	/* the newest last; since level 9 */
+	task_list tasks;		/* that run, or whose leftovers are being removed; the newest last; since level 9 */
+	task_list past_tasks;		/* in the order in which they left @tasks */
 	VEC(struct recipient) recipients;	/* of alerts; since level 7 */
 	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
 	uint64_t index;			/* of the last entry applied */

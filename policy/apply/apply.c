@@ -2,6 +2,7 @@
  * Applying: which handler carries out which command, and whether what it was decided on still
  * holds. */
 #include "apply_priv.h"
+#include "tasks.h"
 
 #include "policy/request_keys.h"
 
@@ -68,7 +69,9 @@ int model_apply(struct model *m, const struct apply_at *at, const struct command
 	if (c->as_of && changed_since(m, c->as_of))
 		return err_set(ret_err, -EBUSY, "a guest or a node has changed since this was planned: plan again");
 	m->actor = c->actor;
-	rc = handlers[c->kind](m, c, ret_err);
+	rc = tasks_check(m, c, ret_err) ?: handlers[c->kind](m, c, ret_err);
+	if (rc == 0)
+		tasks_follow(m, c);
 	m->actor = (struct actor){ 0 };
 	if (rc == 0)
 		request_key_keep(m, c);
@@ -102,6 +105,7 @@ static void seen_by_person(struct model *m, struct node *n, const char *by)
 {
 	if (m->forced.index != m->index)
 		m->forced = (struct model_forced){ .index = m->index, .time_us = m->time_us };
+	tasks_abandon(m);
 	STRCPY(m->forced.at, by);
 	STRCPY(m->forced.off, SAY(m->forced.off, m->forced.off[0] ? " " : "", n->name));
 	if (node_online(n) || id_is_none(&n->incarnation))
@@ -145,6 +149,7 @@ void model_open(struct model *m, const struct apply_at *at, const struct apply_o
 	guard_wait_for_others(m, open->closed_us);
 	fence_give_back(m);
 	node_forget_leavers(m);
+	tasks_follow(m, NULL);
 }
 
 static bool is_voter(uint32_t node, const struct apply_voter *voters, size_t n)

@@ -67,6 +67,9 @@ const struct volume *restore_data_under(const struct model *m, const char *pool,
 /* apply_template.c: does nothing if there is no such version. */
 void template_note_origin(const struct model *m, struct guest *g, const char *name, uint64_t number);
 
+/* apply_task.c: the task that @c comes from; NULL with -EINVAL. */
+struct task *apply_own_task(const struct model *m, const struct command *c, struct err *ret_err);
+
 /* apply_update.c */
 void update_forget(struct model *m);
 
@@ -117,6 +120,8 @@ void volume_rest(struct model *m, struct volume *v);
 /* -EINVAL: what is in that pool is not this cluster's to change. */
 int pool_check_ours(const struct model *m, const char *pool, struct err *ret_err);
 int volume_check_idle(const struct volume *v, struct err *ret_err);
+/* -EBUSY if a guest, a template, saved memory or another volume needs it. */
+int volume_check_free(const struct model *m, const struct volume *v, struct err *ret_err);
 /* These two leave the order to policy, since an entry of the ledger orders one operation only. A volume in use is not deleted. */
 void volume_create_later(struct model *m, const struct volume *like, const char *name, struct notice cause);
 void volume_delete_later(struct model *m, struct volume *v, struct notice cause);

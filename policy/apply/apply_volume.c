@@ -486,8 +486,7 @@ int apply_image_import(struct model *m, const struct command *c, struct err *ret
 	return volume_new(m, c, c->size, task, ret_err);
 }
 
-/* No guest, and no other volume, needs it. */
-static int check_free(const struct model *m, const struct volume *v, struct err *ret_err)
+int volume_check_free(const struct model *m, const struct volume *v, struct err *ret_err)
 {
 	const struct guest *user = model_volume_user(m, v->pool, v->name);
 	const struct volume *copy = model_thin_copy(m, v);
@@ -526,7 +525,7 @@ void volume_remove(struct model *m, const struct volume *v, struct notice what)
 int apply_volume_forget(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct volume *v = apply_find_volume(m, c->pool, c->name, ret_err);
-	int rc = v ? check_free(m, v, ret_err) : -ENOENT;
+	int rc = v ? volume_check_free(m, v, ret_err) : -ENOENT;
 
 	if (rc == 0)
 		rc = copies_check_forget(m, v, ret_err);
@@ -553,7 +552,7 @@ static void order_delete(struct model *m, struct volume *v, const struct command
 
 void volume_delete_later(struct model *m, struct volume *v, struct notice cause)
 {
-	if (check_free(m, v, NULL) < 0 || volume_check_idle(v, NULL) < 0)
+	if (volume_check_free(m, v, NULL) < 0 || volume_check_idle(v, NULL) < 0)
 		return;
 	volume_set_state(m, v, VOLUME_DELETING, cause);
 	order_delete(m, v, &(struct command){ .wipe = WIPE_ZEROS });
@@ -568,7 +567,7 @@ void volume_delete_unheld(struct model *m, struct volume *v)
 int apply_volume_delete(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct volume *v = apply_find_volume(m, c->pool, c->name, ret_err);
-	int rc = v ? check_free(m, v, ret_err) : -ENOENT;
+	int rc = v ? volume_check_free(m, v, ret_err) : -ENOENT;
 
 	if (rc == 0)
 		rc = pool_check_ours(m, c->pool, ret_err);

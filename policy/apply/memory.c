@@ -2,6 +2,7 @@
  * Saved memory belongs to the disks as they were. With any other disks the guest would destroy its
  * file systems, so the entry that lets a disk change also takes the memory away. */
 #include "apply_priv.h"
+#include "tasks.h"
 #include "cpu.h"
 
 #include "policy/records.h"
@@ -68,6 +69,7 @@ void model_imported(struct model *m)
 		memory_drop(m, g, NOTICE(CAUSE_LEDGER_IMPORTED));
 	guard_forget_all(m);
 	update_forget(m);
+	tasks_abandon(m);
 }
 
 void memory_forget_snapshot(struct model *m, struct guest *g, const char *name)

@@ -2,6 +2,8 @@
  * A node's states: here, away, lost, proven off. */
 #include "node_states.h"
 
+#include "policy/task.h"
+
 #include "lost_node.h"
 #include "guest_states.h"
 #include "policy/lookup.h"
@@ -97,7 +99,7 @@ static bool works_at_volume(const struct model *m, const struct node *n)
 
 bool node_matters(const struct model *m, const struct node *n)
 {
-	return node_owns_any(m, n) || works_at_volume(m, n) || pool_locked_by(m, n);
+	return node_owns_any(m, n) || works_at_volume(m, n) || pool_locked_by(m, n) || task_needs_node(m, n);
 }
 
 bool node_takes_orders(const struct node *n)

@@ -47,7 +47,7 @@ bool node_owns(const struct node *n, const struct guest *g); /* in its present o
 bool node_owns_any(const struct model *m, const struct node *n);
 /*
  * Its last life owns guests, holds the lock of a pool, or was told to make or delete a volume and has not
- * said what came of it: it could still do harm.
+ * said what came of it: it could still do harm. Or the leftovers of its task wait for it.
  */
 bool node_matters(const struct model *m, const struct node *n);
 /* Online, a voter that may own something, and to stay one. */

@@ -31,6 +31,7 @@ static void decide_rest(struct ha_round *r)
 	ha_guests_start(r);
 	ha_moves_begin(r);
 	ha_nodes_drain(r);
+	ha_tasks(r);
 	ha_update(r);
 	ha_guests_balance(r);  /* when there is nothing better to do */
 }

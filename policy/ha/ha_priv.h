@@ -135,6 +135,8 @@ void ha_guests_start(struct ha_round *r);
 void ha_moves_begin(struct ha_round *r);
 void ha_nodes_drain(struct ha_round *r);
 void ha_update(struct ha_round *r);
+/* ha_task.c */
+void ha_tasks(struct ha_round *r);
 bool ha_nodes_follow_rules(struct ha_round *r);	/* true: it has ordered that a node is put out of use, or taken into use again */
 void ha_guests_balance(struct ha_round *r);
 

@@ -6,6 +6,7 @@
 #include "policy/guard.h"
 #include "policy/majority.h"
 #include "policy/sites.h"
+#include "policy/task.h"
 
 static bool found(struct obstacle *ret, int64_t patience_us, const char *text)
 {
@@ -62,6 +63,17 @@ static bool is_unfit(const struct model *m, const struct update_host *h, struct 
 	return h->guarded && !guard_why_rests(m) && (!guard_proves(n) || n->terms.leaves) &&
 	       found(ret, UPDATE_PATIENCE_US,
 		     SAY(n->name, " is not guarded as before: see domus guard status"));
+}
+
+/* The agent's restart would end it. */
+static bool runs_task(const struct model *m, const struct update_host *h, struct obstacle *ret)
+{
+	const struct task *t = task_running_on(m, model_node(m, h->node));
+
+	return t && (update_installs(h) || update_reboots(m, h)) &&
+	       found(ret, UPDATE_COPYING_US,
+		     SAY("task ", NUM(t->id), " runs on ", model_node_name(m, h->node),
+			 ": wait for it, or cancel it"));
 }
 
 static bool lacks_copy(const struct model *m, uint32_t node, struct obstacle *ret)
@@ -134,7 +146,7 @@ bool ha_update_obstacle(struct ha_round *r, const struct update_host *h, struct 
 	bool empties = update_empties(m, h);
 
 	return ha_update_absent(m, ret) || costs_majority(m, h, ret) || is_unfit(m, h, ret) ||
-	       (h->changed && ha_update_lacks_pool(m, h->node, ret)) ||
+	       runs_task(m, h, ret) || (h->changed && ha_update_lacks_pool(m, h->node, ret)) ||
 	       ((empties || h->drained) && lacks_copy(m, h->node, ret)) ||
 	       (empties && !h->drained && keeps_guest(r, h->node, ret));
 }

@@ -134,6 +134,7 @@ static const struct field command_rows[] = {
 	ENUM(117, command, actor.type, ACTOR_TYPE_MAX, actor_type_text, .since = 9),
 	ROW(118, U32, command, actor.node, .since = 9),
 	TEXT(119, command, actor.name, .since = 9),
+	ROW(120, U64, command, by_task, .since = 9),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

@@ -54,16 +54,11 @@ enum event_kind event_kind_of(const struct event_body *body)
 	return body->notice[0] ? notice_kind(notice_load(body->notice)) : EVENT_TEXT;
 }
 
-static void actor_json(struct jsonw *j, const struct model *m, const struct event_body *body)
+void actor_json(struct jsonw *j, const struct model *m, const struct actor *actor)
 {
-	const struct actor *actor = &body->actor;
 	const struct node *n = model_node(m, actor->node);
 
 	jsonw_key(j, "actor");
-	if (event_kind_of(body) == EVENT_TEXT && actor->type == ACTOR_CLUSTER) {
-		jsonw_null(j); /* it was not recorded */
-		return;
-	}
 	jsonw_object(j);
 	jsonw_kv_str(j, "name", actor->name[0] ? actor->name : NULL);
 	jsonw_kv_str(j, "node", n ? n->name : NULL);
@@ -86,7 +81,10 @@ void event_body_json(struct jsonw *j, const struct model *m, const struct event_
 	const struct notice n = notice_load(body->notice);
 	const struct notice_chain chain = notice_chain(n);
 
-	actor_json(j, m, body);
+	if (event_kind_of(body) == EVENT_TEXT && body->actor.type == ACTOR_CLUSTER)
+		jsonw_kv_str(j, "actor", NULL); /* it was not recorded */
+	else
+		actor_json(j, m, &body->actor);
 	notice_json(j, n);
 	jsonw_key(j, "nodes");
 	jsonw_array(j);

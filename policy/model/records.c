@@ -467,7 +467,7 @@ static const struct field task_rows[] = {
 	ROW(6, BOOL, volume_task, thin, ALWAYS),
 	ENUM(12, volume_task, wipe, WIPE_KINDS, wipe_text, ALWAYS),
 };
-static const struct record_type task_record = RECORD(volume_task, task_rows);
+static const struct record_type volume_task_record = RECORD(volume_task, task_rows);
 
 static const struct field volume_rows[] = {
 	ROW(8, BOOL, volume, again, ALWAYS),
@@ -504,7 +504,7 @@ static const struct field volume_rows[] = {
 	ROW(181, U32, volume, spare.site, .since = 6),
 	ROW(102, BOOL, volume, sparse),
 	ENUM(5, volume, state, VOLUME_STATE_MAX, volume_state_text, ALWAYS),
-	ROW(152, OPTION, volume, task, .of = &task_record),
+	ROW(152, OPTION, volume, task, .of = &volume_task_record),
 	ROW(240, U32, volume, templates, .since = 8),
 	ROW(154, BOOL, volume, unmade, .since = 5),
 	ROW(6, BOOL, volume, was_failed, ALWAYS),
@@ -717,12 +717,14 @@ static const struct field model_rows[] = {
 	ROW(153, U64, model, next_event, ALWAYS),
 	MAP(154, nodes, node_record, put_node),
 	MAP(155, operations, operation_record, put_operation),
+	LIST(59, model, past_tasks, TASKS_KEPT *TASK_KIND_MAX, task_record, .since = 9),
 	LIST(156, model, policies, MODEL_POLICIES_MAX, version_record),
 	MAP(157, pools, pool_record, put_pool),
 	LIST(251, model, recipients, MODEL_RECIPIENTS_MAX, recipient_record, .since = 7),
 	LIST(55, model, repositories, MODEL_REPOSITORIES_MAX, repository_record, .since = 9),
 	LIST(56, model, repository_tasks, MODEL_TASKS_MAX, repository_task_record, .since = 9),
 	ROW(158, NUMBERS, model, ring, .max = MODEL_MEMBERS_MAX, ALWAYS),
+	LIST(58, model, tasks, TASKS_OPEN_MAX, task_record, .since = 9),
 	LIST(212, model, templates, MODEL_TEMPLATES_MAX, template_record, .since = 8),
 	ROW(3, U64, model, term, ALWAYS),
 	ROW(4, I64, model, time_us, ALWAYS),

@@ -44,6 +44,12 @@ static const char *const bookkeeping[COMMAND_KIND_MAX] = {
 	[CMD_POOL_SEEN] = "a node's first look",
 	[CMD_REPOSITORY_SEEN] = "a node's first look",
 	[CMD_REPOSITORY_STORED] = "a routine copy of the configuration",
+	[CMD_TASK_SUBMIT] = "a task is news once it has claimed something",
+	[CMD_TASK_CLAIM] = "only a task's first claim is news",
+	[CMD_TASK_CANCEL] = "of a task that has claimed nothing",
+	[CMD_TASK_END] = "of a task that has claimed nothing",
+	[CMD_TASK_DISCARD] = "a step of a task",
+	[CMD_TASK_KEEP] = "a step of a task",
 };
 
 /* A walk seldom gets to these. That test looks at their event. */
@@ -51,6 +57,7 @@ static const char *const rare[COMMAND_KIND_MAX] = {
 	[CMD_MOVE_HAND_OVER] = "test_ha_move",
 	[CMD_MEMORY_SHARE] = "test_saved_memory",
 	[CMD_GUARD_EXPIRED] = "test_expiry",
+	[CMD_TASK_CLEAN] = "test_tasks",
 };
 
 struct tally {

@@ -187,6 +187,7 @@ static const struct draw_row rows[] = {
 	{ TROUBLE_CLONE, 3, draw_two_volumes },	  { TROUBLE_CLONE_THIN, 1, draw_two_volumes }, { TROUBLE_IMPORT, 3, draw_volume },
 	{ TROUBLE_PLUG, 25, draw_plug },	  { TROUBLE_RESET, 2, draw_guest },	    { TROUBLE_REBOOT, 4, draw_guest },
 	{ TROUBLE_EXPORT, 2, draw_volume },	  { TROUBLE_CANCEL, 3, draw_volume },
+	{ TROUBLE_TASK, 15, draw_two_volumes },	  { TROUBLE_TASK_LOST, 4, draw_volume },
 	{ TROUBLE_REMOVE, 25, draw_nodes },	  { TROUBLE_REPLACE, 20, draw_three_nodes }, { TROUBLE_DISCONNECT, 15, draw_node },
 	{ TROUBLE_SHUTDOWN, 8, draw_nodes },	  { TROUBLE_SHUTDOWN_STOP, 3, draw_nodes },
 };

@@ -2,6 +2,8 @@
  * Whether a cluster comes into order when its trouble is over. */
 #include "settle.h"
 
+#include "world/witness.h"
+
 #include "cast.h"
 
 #include "policy/notice.h"
@@ -446,6 +448,16 @@ static bool shared_agrees(const struct quiet *q, const struct model *m)
 	return true;
 }
 
+static bool tasks_left_nothing(struct world *w)
+{
+	const struct model *m = witness_model(world_witness(w));
+
+	for (size_t i = 0; i < m->tasks.n; i++)
+		if (m->tasks.v[i].state != TASK_RUNNING)
+			return false;
+	return true;
+}
+
 /* A volume is open where its guest's process is, privately, and nowhere else. */
 static bool volumes_agree(const struct quiet *q)
 {
@@ -533,6 +545,8 @@ const char *settle(struct world *w, const struct shape *shape)
 		return "who is ready is not who the model says";
 	if (!volumes_agree(&q))
 		return "what is open is not what the model says";
+	if (!tasks_left_nothing(w))
+		return "an ended task has left something behind";
 	if (!world_all_told(w))
 		return "somebody who asked for something was never told what came of it";
 	if (!logs_are_short(&q))

@@ -112,6 +112,8 @@ enum trouble_kind {
 	TROUBLE_IMPORT,		/* volume, node: of an image that only this one sees */
 	TROUBLE_EXPORT,		/* volume, node */
 	TROUBLE_CANCEL,		/* volume, node: what is being done to it */
+	TROUBLE_TASK,		/* volume, node, another volume: the node gets a task; if it has one, that copies the other into the volume */
+	TROUBLE_TASK_LOST,	/* volume, node: the process of its task is killed */
 	TROUBLE_PLUG,		/* guest, node, volume: the guest gets it as a disk, or gives it up if it has it */
 	TROUBLE_RESET,		/* guest, node */
 	TROUBLE_REBOOT,		/* guest, node */

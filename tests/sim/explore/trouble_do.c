@@ -2,6 +2,7 @@
  * Trouble comes over a cluster. */
 #include "cast.h"
 #include "ruling.h"
+#include "policy/task.h"
 #include "world/witness.h"
 
 #define RATE_MOST  500000
@@ -531,6 +532,24 @@ static void do_volume(const struct scene *s)
 	order(s, &c);
 }
 
+static void do_task(const struct scene *s)
+{
+	const struct model *m = witness_model(world_witness(s->w));
+	const struct node *n = model_node(m, up_node(s, arg(s, 1)));
+	const struct task *t = n ? task_running_on(m, n) : NULL;
+	struct command c = { .kind = CMD_VOLUME_CLONE, .pool = CLUSTER_POOL, .by_task = t ? t->id : 0 };
+
+	if (!n || m->level < TASK_LEVEL)
+		return;
+	STRCPY(c.name, cast_name('v', arg(s, 0)).text);
+	STRCPY(c.from, cast_name('v', arg(s, 2)).text);
+	if (!t)
+		c = (struct command){ .kind = CMD_TASK_SUBMIT, .detail = "clone", .node = n->id, .incarnation = n->incarnation };
+	else if (s->t->kind == TROUBLE_TASK_LOST)
+		c = (struct command){ .kind = CMD_TASK_END, .operation = t->id, .node = n->id };
+	order(s, &c);
+}
+
 static void do_node(const struct scene *s)
 {
 	static const enum command_kind kinds[TROUBLE_KIND_MAX] = {
@@ -574,6 +593,7 @@ static void (*const deeds[TROUBLE_KIND_MAX])(const struct scene *) = {
 	[TROUBLE_SNAPSHOT_GUEST] = do_volume, [TROUBLE_SNAPSHOT_DELETE] = do_volume, [TROUBLE_REVERT] = do_volume,
 	[TROUBLE_CLONE] = do_volume,	     [TROUBLE_CLONE_THIN] = do_volume,	  [TROUBLE_IMPORT] = do_volume,
 	[TROUBLE_EXPORT] = do_volume,	     [TROUBLE_CANCEL] = do_volume,
+	[TROUBLE_TASK] = do_task,	     [TROUBLE_TASK_LOST] = do_task,
 	[TROUBLE_SUSPEND] = do_suspend,	     [TROUBLE_RESUME] = do_resume,	  [TROUBLE_STAND] = do_stand,
 	[TROUBLE_HANG] = do_hang,	     [TROUBLE_SHUT_GATE] = do_shut_gate,
 	[TROUBLE_RATE] = do_rate,	     [TROUBLE_TOKEN] = do_token,	  [TROUBLE_JOIN] = do_join,

@@ -10,7 +10,7 @@
 #define TEN_TIMES(text) text text text text text text text text text text
 #define LONG_TEXT       "no\tway\n" TEN_TIMES(TEN_TIMES("\xe2\x82\xac"))
 #define HEX_32          "0123456789abcdef0123456789abcdef"
-#define CHOICES_MAX     16
+#define CHOICES_MAX     20
 
 /* A text field without a row gets one of the names. */
 static const struct {
@@ -20,7 +20,7 @@ static const struct {
 	{ "text", { "", "", "/a", "/b", "n2", "it broke", LONG_TEXT } },
 	{ "detail",
 	  { "", "a", "b", "c", "dir", "dir", "drbd", "domus", "pacemaker", "nobody", "present",
-	    "missing", "none", "pending", "drill" } },
+	    "missing", "none", "pending", "drill", "clone", "guest", "volume" } },
 	{ "format", { "", "", "qcow2" } },
 	{ "job.at", { "02:30" } },
 	{ "job.tz", { "UTC0" } },
@@ -170,6 +170,8 @@ struct command draw_command(struct draw *d, enum command_kind kind)
 			draw_field(d, f, &c);
 	}
 	draw_owned(d, &c);
+	if (d->m->tasks.n && !below(d, 3))
+		c.by_task = d->m->tasks.v[below(d, d->m->tasks.n)].id;
 	return c;
 }
 
