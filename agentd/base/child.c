@@ -351,6 +351,8 @@ static int runner_spawn(void *ctx, const struct child_spec *spec, child_done_fn 
 	}
 	vec_push(&r->children, c);
 	watch(c, spec->deadline_us);
+	if (spec->ret_pid)
+		*spec->ret_pid = c->pid;
 	*ret_child = c;
 	return 0;
 }

@@ -41,6 +41,7 @@ struct child_spec {
 	size_t out_max;		/* so much of its standard output is kept; 0 = 64 KiB */
 	const struct sock_fprog *filter;	/* a seccomp program for it and its children, or NULL */
 	bool writes;		/* to volumes: domus-guardd kills it in a freeze, see child_runner_hold_writers */
+	int *ret_pid;		/* gets its process id, which is its own until @done is called; may be NULL */
 	child_said_fn *said;	/* with @arg of spawn, before @done; it may not cancel the child. NULL: not of interest */
 };
 

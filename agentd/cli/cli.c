@@ -9,6 +9,7 @@
 #include "phrasebook.h"
 #include "several.h"
 #include "suggest.h"
+#include "task/task.h"
 #include "text.h"
 #include "base/meant.h"
 
@@ -45,6 +46,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "capacity", "show which node failures the cluster would survive", cli_capacity_verbs },
 	{ "export", "export the cluster's outline or its site directory", cli_export_verbs },
 	{ "import", "convert another cluster manager's configuration", cli_import_verbs },
+	{ "task", "follow and cancel long operations", cli_task_verbs },
 	{ "events", "show the event log", cli_events_verbs },
 	{ "why", "explain the state and placement of a guest or node", cli_why_verbs },
 	{ "request", "look up the outcome of a request", cli_request_verbs },
@@ -159,6 +161,13 @@ int cli_connect(struct cli *cli)
 	return code == REPLY_OK ? 0 : cli_error(cli, reply_exit_code(code), "%s", err.text);
 }
 
+void cli_disconnect(struct cli *cli)
+{
+	if (cli->connected)
+		client_close(&cli->client);
+	cli->connected = false;
+}
+
 bool cli_try(struct cli *cli, enum method method, json_t *params, struct reply *ret)
 {
 	struct err err = { 0 };
@@ -183,7 +192,7 @@ static json_t *with_current(const struct cli *cli, enum method method, json_t *p
 }
 
 /* After a failure the caller has nothing to free. */
-static int tell_refusal(struct cli *cli, struct reply *r)
+int cli_tell_refusal(struct cli *cli, struct reply *r)
 {
 	char verb[64];
 
@@ -208,7 +217,7 @@ static int call(struct cli *cli, enum method method, json_t *params, bool option
 		reply_clear(ret);
 		return call(cli, method, NULL, false, ret);
 	}
-	return tell_refusal(cli, ret);
+	return cli_tell_refusal(cli, ret);
 }
 
 int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *ret)
@@ -230,7 +239,7 @@ int cli_call_compatible(struct cli *cli, enum method method, json_t *given, cons
 	if (r || conditions_call(cli, method, json_copy(params), ret) == REPLY_OK)
 		return r ?: conditions_end_repeated(cli, ret);
 	if (ret->code != REPLY_BAD_REQUEST || json_object_del(params, key) < 0)
-		return tell_refusal(cli, ret);
+		return cli_tell_refusal(cli, ret);
 	reply_clear(ret);
 	return cli_call(cli, method, json_incref(params), ret);
 }
@@ -513,7 +522,9 @@ static int run_subcommand(struct cli *cli, const struct cli_noun *noun, int skip
 	cli->n_args -= skip;
 	suggest_inner_alias(cli);
 	r = check_args(cli);
-	if (r == 0)
+	if (r == 0 && cli->io->is_outermost && (r = task_submit(cli)) != TASK_RUN_HERE)
+		return r;
+	if (r == 0 || r == TASK_RUN_HERE)
 		r = cli->verb->max == CLI_GUESTS ? several_run(cli) : cli->verb->run(cli);
 	if (r == CONDITIONS_REPEATED)
 		return 0;
@@ -596,7 +607,7 @@ static bool wants_json(int argc, char **argv)
 int cli_main(int argc, char **argv, const struct cli_io *io)
 {
 	struct failure failure = { .out = io->out };
-	struct cli cli = { .io = io, .failure = &failure };
+	struct cli cli = { .io = io, .failure = &failure, .words = argv + 1, .n_words = argc - 1 };
 	_cleanup_(mem_freep) char **args = NULL;
 	int r;
 
@@ -604,14 +615,15 @@ int cli_main(int argc, char **argv, const struct cli_io *io)
 		fprintf(io->out, "domus %s\n", DOMUS_VERSION);
 		return 0;
 	}
-	if (argc > 1 && strcmp(argv[1], "setup") == 0)
+	if (argc > 1 && strcmp(argv[1], "setup") == 0 && !io->worker)
 		return cli_setup_exec(&(struct cli){ .io = io }, argv + 1);
 	r = answer_foreign_verb(&cli, argc, argv) ?: cli_take_args(&cli, argc, argv);
 	args = cli.args;
 	if (r == 0)
 		r = run(&cli);
-	if (cli.connected)
-		client_close(&cli.client);
+	cli_disconnect(&cli);
+	if (r)
+		task_note_failure(&cli, buf_cstr(&failure.message));
 	if (r && wants_json(argc, argv))
 		failure_print(&failure);
 	/* A result that could not be written is none. */

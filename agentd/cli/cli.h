@@ -111,11 +111,13 @@ enum cli_option {
 	OPT_ONLY_NEW,
 	OPT_IF_REVISION,
 	OPT_KEY,
+	OPT_ALL,
 	OPT_MAX
 };
 typedef unsigned __int128 cli_option_set;
 #define OPT_BIT(option) ((cli_option_set)1 << (option))
 #define OPT(name) OPT_BIT(OPT_##name)
+#define TASK_OPTIONS (OPT(NO_WAIT) | OPT(KEY))
 
 /* The world outside, so that tests can stand in for it. */
 struct cli_io {
@@ -127,6 +129,10 @@ struct cli_io {
 	enum reply_code (*connect)(void *ctx, const char *suffix, struct client *ret,
 				   struct err *ret_err);
 	void *connect_ctx;
+	/* Reads a line from the terminal without echo. NULL: getpass does. */
+	void (*ask_secret)(const struct cli_io *io, const char *prompt, char *ret, size_t size);
+	bool is_outermost;		/* the subcommand is not a step of another one, so it may become a task */
+	struct worker *worker;		/* NULL: this process is no task's (task/task.h) */
 };
 
 struct cli_verb;
@@ -142,6 +148,8 @@ struct cli {
 	const char *place;		/* NULL, or the file and line that errors are about */
 	const char *noun;
 	const struct cli_verb *verb;
+	char **words;			/* all but the program's name */
+	int n_words;
 	char **args;			/* after noun, verb and options */
 	int n_args;
 	struct several *several;	/* while a verb runs for several guests (several.h) */
@@ -183,7 +191,7 @@ int cli_setup_exec(struct cli *cli, char **argv);
 /* Runs domus-setup with up to six @words, which end with NULL, and waits. Its exit code; it has told any error. */
 int cli_setup_run(struct cli *cli, const char *const *words);
 
-extern const struct cli_verb cli_setup_verbs[], cli_apply_verbs[], cli_diff_verbs[], cli_template_verbs[];
+extern const struct cli_verb cli_setup_verbs[], cli_apply_verbs[], cli_diff_verbs[], cli_template_verbs[], cli_task_verbs[];
 extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[], cli_guard_verbs[], cli_alert_verbs[],
 	cli_fence_verbs[], cli_pool_verbs[], cli_volume_verbs[], cli_snapshot_verbs[], cli_image_verbs[],
 	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[], cli_backup_verbs[], cli_repository_verbs[],
@@ -219,6 +227,7 @@ int cli_fail(struct cli *cli, enum reply_code code, const char *fmt, ...)
 
 /* Connects, unless that is done. 0, or the exit code after the error was told. */
 int cli_connect(struct cli *cli);
+void cli_disconnect(struct cli *cli);
 /*
  * Asks the agent, connecting at the first time. On failure the error has been told; returns the
  * exit code. @params is taken over. reply_clear @ret in any case.
@@ -228,6 +237,8 @@ int cli_call(struct cli *cli, enum method method, json_t *params, struct reply *
 int cli_call_filtered(struct cli *cli, enum method method, json_t *filter, struct reply *ret);
 /* As cli_call, but nothing is printed. False: no agent answers, or it refuses as @ret says. */
 bool cli_try(struct cli *cli, enum method method, json_t *params, struct reply *ret);
+/* Tells the refusal that cli_try has met. Returns the exit code. */
+int cli_tell_refusal(struct cli *cli, struct reply *r);
 /* As cli_call. If the agent refuses the parameters, it is asked again without @key. */
 int cli_call_compatible(struct cli *cli, enum method method, json_t *params, const char *key, struct reply *ret);
 /* The same without a result. */

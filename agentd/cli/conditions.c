@@ -2,6 +2,8 @@
  * Adds a subcommand's conditions to its request. */
 #include "conditions.h"
 
+#include "task/task.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -34,8 +36,7 @@ static bool takes(enum method method, const char *optional)
 }
 
 /* Later requests go without: the first one has changed the revision, and taken the key. */
-enum reply_code conditions_call(struct cli *cli, enum method method, json_t *params,
-				struct reply *ret)
+static enum reply_code call(struct cli *cli, enum method method, json_t *params, struct reply *ret)
 {
 	const char *revision = takes(method, "if_revision?") ? cli->options[OPT_IF_REVISION] : NULL;
 	const char *key = takes(method, "idempotency_key?") ? cli->options[OPT_KEY] : NULL;
@@ -49,6 +50,20 @@ enum reply_code conditions_call(struct cli *cli, enum method method, json_t *par
 	if (key)
 		json_object_set_new(params, "idempotency_key", json_string(key));
 	cli->conditions_met = client_call(&cli->client, method, params, ret) == REPLY_OK;
+	return ret->code;
+}
+
+static bool has_changed_something(enum method method, const struct reply *r)
+{
+	return method_role(method) > ROLE_READ && method != METHOD_TASK_CLAIM &&
+	       method != METHOD_TASK_DISCARD && json_object_get(r->result, "index");
+}
+
+enum reply_code conditions_call(struct cli *cli, enum method method, json_t *params,
+				struct reply *ret)
+{
+	if (call(cli, method, params, ret) == REPLY_OK && has_changed_something(method, ret))
+		task_begun(cli);
 	return ret->code;
 }
 

@@ -25,7 +25,7 @@ with a *kernel* from the host, and *ledger export*.
 Text files must be UTF-8, with or without a byte order mark, and may have any line endings. UTF-16 is refused. Error messages point out a
 no-break space, long dash or curly quote that replaces the ASCII character.
 
-Ctrl-C ends the wait for a start, stop, reboot, migration or drain; the request still stands. Commands that copy volumes undo their work instead.
+Ctrl-C ends the wait for a start, stop, reboot, migration or drain; the request still stands. Commands that copy volumes are tasks: Ctrl-C cancels them, and a hang-up does not. See *domus-task*(7).
 
 The subcommand *ls* is an alias for *list*, and *rm* for *delete* or *remove*. *domus ls* lists the guests.
 For a mistyped subcommand, guest name or node name, *domus* suggests a similar one.
@@ -58,6 +58,7 @@ Options may appear anywhere after _COMMAND_.
 *--idempotency-key* _KEY_
 	For *guest start*, *stop*, *shutdown*, *destroy*, *reboot* and *reset* of one guest. If you have made the same request with _KEY_ in the last 24 hours, on any node,
 	the command changes nothing, waits for nothing, and exits with 0. So it can be run again after exit status 6. A different request with that key is refused with 4.
+	For *guest install*, *guest clone*, *template create*, *instance* and *delete*, *backup restore*, *cluster restore* and *apply*, the repeated command waits for the first one's task, and exits with its code.
 
 *--socket* _SUFFIX_
 	Connect to the agent with this socket suffix, if several run on one host. The environment variable *DOMUS_SOCKET* does the same.
@@ -147,6 +148,22 @@ Options may appear anywhere after _COMMAND_.
 
 *request* _ID_
 	Look up a request whose outcome was unknown (exit code 6). The error message contains the _ID_.
+
+# TASKS
+
+*domus-task*(7) lists the commands that run as tasks, and tells what a failed one leaves behind. They take *--no-wait*, which prints the task's id.
+
+*task list* [*--all*], *task show* _ID_
+	List the running tasks and the last 20 others, or with *--all* all that are kept; or show one.
+
+*task log* _ID_ [*--follow*]
+	Print the task's output. Its node must be online. *--follow* goes on until the task ends.
+
+*task wait* _ID_
+	Wait for the task's end, and exit with its exit code. That is 1 for a task that is cancelled or lost.
+
+*task cancel* _ID_ [*--no-wait*]
+	Cancel the task, and wait for its end.
 
 # SITE DIRECTORY
 

@@ -4,6 +4,7 @@
 #define DOMUS_CLI_FOLLOW_H
 
 #include "cli.h"
+#include "progress.h"
 
 #include "base/buf.h"
 
@@ -28,6 +29,7 @@ struct follow {
 	/* For `look`. */
 	uint64_t since;			/* ledger index of the order */
 	int64_t began_us, now_us;
+	struct progress progress;
 
 	int64_t old_since_us;		/* answers are not current since then; 0: they are */
 	int64_t stalled_us;		/* when the ring was last seen standing still; 0: never */

@@ -4,6 +4,7 @@
 #include "rollback.h"
 
 #include "cli/guest/definition.h"
+#include "cli/task/task.h"
 
 #include <signal.h>
 #include <string.h>
@@ -41,6 +42,16 @@ void made_hold(struct cli *cli)
 {
 	mask_endings(SIG_BLOCK);
 	cli->n_made++;
+}
+
+void made_hold_for_cancel(struct cli *cli)
+{
+	sigset_t hangup;
+
+	sigemptyset(&hangup);
+	sigaddset(&hangup, SIGHUP);
+	made_hold(cli);
+	sigprocmask(SIG_UNBLOCK, &hangup, NULL);
 }
 
 void made_release(struct cli *cli)
@@ -170,6 +181,8 @@ int made_end(struct cli *cli, made_volumes *made, int exit_code)
 		volume_delete(cli, &made->v[i]);
 	cli->n_made -= made->n;
 	vec_free(made);
+	if (!cli->n_made && !exit_code)
+		exit_code = task_keep(cli);
 	if (!cli->n_made)
 		mask_endings(SIG_UNBLOCK);
 	return exit_code;

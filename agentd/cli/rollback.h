@@ -18,11 +18,13 @@ json_t *made_beside(json_t *params, const json_t *spec);
  * placed beside those in @made.
  */
 int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *params);
-/* Deletes the volumes if @exit_code says that the verb has failed, and frees the list. Returns @exit_code. */
+/* Deletes the volumes if @exit_code says that the verb has failed, and frees the list. Returns @exit_code, or that of task_keep. */
 int made_end(struct cli *cli, made_volumes *made, int exit_code);
 
 /* Between these two an interruption waits too, for a verb that has other things to undo. */
 void made_hold(struct cli *cli);
+/* The same for work that the cluster does by itself: a hang-up still ends the program at once. */
+void made_hold_for_cancel(struct cli *cli);
 void made_release(struct cli *cli);
 bool made_interrupted(void);
 

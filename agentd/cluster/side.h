@@ -31,10 +31,12 @@ enum side_kind {
 	SIDE_HISTORY_FRAMES,
 	SIDE_INFO_HELLO,
 	SIDE_INFO_RECORDS,
+	SIDE_LOG_QUESTION,
+	SIDE_LOG_ANSWER,
 };
 
 /* The users of SIDE_GROUP share one connection, since each one to corosync takes 3 MiB of buffers. */
-enum side_user { SIDE_FOR_METER, SIDE_FOR_HISTORY, SIDE_FOR_INFO, SIDE_USER_MAX };
+enum side_user { SIDE_FOR_METER, SIDE_FOR_HISTORY, SIDE_FOR_INFO, SIDE_FOR_LOGS, SIDE_USER_MAX };
 struct side_share {
 	struct side_branch {
 		struct side side;

@@ -3,6 +3,7 @@
 #include "api_priv.h"
 
 #include "base/mem.h"
+#include "runner/runner.h"
 
 #include <inttypes.h>
 #include <stdio.h>
@@ -27,6 +28,7 @@
 #define IF_REVISION	MAY_NUMBER(if_revision, 1, INT64_MAX)
 #define COUNTS		MAY_NUMBER(keep_last, 0, 1000), MAY_NUMBER(hourly, 0, 1000), MAY_NUMBER(daily, 0, 1000), \
 			MAY_NUMBER(weekly, 0, 1000), MAY_NUMBER(monthly, 0, 1000)
+#define TASK_ID		{ "id", PARAM_NUMBER, PARAM_(index), true, 1, INT64_MAX }
 #define OF_SNAPSHOT	POOL, MAY(NAME, name), MAY(NAME, guest), NEEDS(NAME, snapshot)
 
 #define METHOD(kind, handler, name, role, help, ...) { METHOD_##kind, { __VA_ARGS__ }, api_##handler },
@@ -77,6 +79,8 @@ static void engine_changed(void *ctx)
 	struct api *api = ctx;
 
 	dispatch_poll(api->dispatch);
+	if (api->runner)
+		runner_poll(api->runner);
 }
 
 struct api *api_new(const struct env *env, struct engine *engine, api_reply_fn *reply_fn, void *ctx)
@@ -113,6 +117,14 @@ void api_free(struct api *api)
 	api_visitors_free(api);
 	meter_free(api->meter);
 	free(api);
+}
+
+void api_identify(struct api *api, struct peer *peer)
+{
+	const struct peer *caller = api->runner ? runner_caller_of(api->runner, peer->pid) : NULL;
+
+	if (caller)
+		*peer = *caller;
 }
 
 void api_request(struct api *api, struct ipc_client *client, const struct peer *peer,
@@ -188,6 +200,7 @@ bool api_order(struct api *api, struct call *call, struct command *c)
 	struct err err = {0};
 	int r;
 
+	c->by_task = call->peer.task;
 	r = api_add_conditions(call, c, &err) ?: engine_submit(api->engine, c, order_done, call, &id, &err);
 	command_free(c);
 	if (r < 0) {

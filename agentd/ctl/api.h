@@ -24,8 +24,13 @@ void api_connect(struct api *api, struct side *side, struct service *repositorie
 struct recorder;
 struct inventory;
 void api_connect_records(struct api *api, struct recorder *recorder, struct inventory *inventory);
+/* Without one no task can be submitted. It outlives the API. */
+struct runner;
+void api_connect_runner(struct api *api, struct runner *runner);
 void api_free(struct api *api);	/* abandons waiting requests, unanswered. Accepts NULL */
 
+/* As ipc_ops.identify. */
+void api_identify(struct api *api, struct peer *peer);
 void api_request(struct api *api, struct ipc_client *client, const struct peer *peer,
 		 const char *text, size_t len);
 void api_gone(struct api *api, struct ipc_client *client);

@@ -33,11 +33,14 @@ static struct id key_of(const struct call *call)
 	return *key ? sum_of(call->peer.user, key) : (struct id){ 0 };
 }
 
+/* A task's follower is another one each time. */
 static struct id request_sum(const struct call *call)
 {
-	_cleanup_(mem_freep) char *params =
-		json_dumps(call->request.params, JSON_COMPACT | JSON_SORT_KEYS);
+	json_auto_t *given = json_copy(call->request.params);
+	_cleanup_(mem_freep) char *params = NULL;
 
+	json_object_del(given, "follower");
+	params = json_dumps(given, JSON_COMPACT | JSON_SORT_KEYS);
 	return sum_of(method_text(call->request.method), params ?: "");
 }
 

@@ -29,6 +29,7 @@ struct api {
 	struct service *repositories;		/* NULL in tests */
 	struct recorder *recorder;		/* likewise, and where the history is off */
 	struct inventory *inventory;		/* NULL in tests */
+	struct runner *runner;			/* likewise */
 	struct mono note_listing_at;		/* api_catalog.c's */
 };
 
@@ -75,6 +76,7 @@ bool api_answer_changed(struct api *api, struct call *call, const struct err *er
 /* NULL: it has been answered that there is no such record. */
 const struct guest *api_guest(struct api *api, struct call *call);
 const struct node *api_node(struct api *api, struct call *call);
+const struct task *api_task(struct api *api, struct call *call);
 
 /* The id of the node that is asked. */
 uint32_t api_own_node(const struct api *api);

@@ -21,6 +21,11 @@ static void on_request(void *ctx, struct ipc_client *client, const struct peer *
 	api_request(ctl->api, client, peer, text, len);
 }
 
+static void on_identify(void *ctx, struct peer *peer)
+{
+	api_identify(((struct ctl *)ctx)->api, peer);
+}
+
 static void on_gone(void *ctx, struct ipc_client *client)
 {
 	struct ctl *ctl = ctx;
@@ -37,7 +42,9 @@ static void on_reply(void *ctx, struct ipc_client *client, const char *text, siz
 int ctl_new(const struct env *env, struct engine *engine, const struct ctl_services *services,
 	    const char *suffix, struct ctl **ret_ctl, struct err *ret_err)
 {
-	static const struct ipc_ops ops = { .request = on_request, .gone = on_gone };
+	static const struct ipc_ops ops = { .request = on_request,
+					    .gone = on_gone,
+					    .identify = on_identify };
 	char service[PROTO_SERVICE_SIZE];
 	struct ctl *ctl;
 	int r;
@@ -55,6 +62,7 @@ int ctl_new(const struct env *env, struct engine *engine, const struct ctl_servi
 	}
 	api_connect(ctl->api, services->side, services->repositories);
 	api_connect_records(ctl->api, services->recorder, services->inventory);
+	api_connect_runner(ctl->api, services->runner);
 	*ret_ctl = ctl;
 	return 0;
 }

@@ -10,12 +10,13 @@
 
 struct ctl;
 
-/* All outlive the API; see api_connect and api_connect_records. */
+/* All outlive the API; see api.h. */
 struct ctl_services {
 	struct side *side;
 	struct service *repositories;
 	struct recorder *recorder;
 	struct inventory *inventory;
+	struct runner *runner;
 };
 
 /*

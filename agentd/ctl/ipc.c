@@ -30,7 +30,7 @@ struct ipc {
 	const struct ipc_ops *ops;
 	void *ctx;
 	qb_ipcs_service_t *service;
-	unsigned int connections;
+	unsigned int of_root, of_others, of_tasks;	/* connections */
 };
 
 struct ipc_client {
@@ -87,29 +87,49 @@ static bool in_group(const char *user, gid_t gid)
 	return false;
 }
 
+static struct peer peer_of(qb_ipcs_connection_t *c, uid_t uid, gid_t gid)
+{
+	struct peer peer = { .uid = uid, .gid = gid, .user = "root", .role = ROLE_ROOT };
+	struct qb_ipcs_connection_stats stats = { 0 };
+	struct ipc *ipc = ipc_of(c);
+
+	qb_ipcs_connection_stats_get(c, &stats, 0);
+	peer.pid = stats.client_pid;
+	if (uid != 0) {
+		user_name(uid, peer.user, sizeof(peer.user));
+		peer.role = in_group(peer.user, gid) ? ROLE_OPERATE : ROLE_NONE;
+	}
+	if (ipc->ops->identify)
+		ipc->ops->identify(ipc->ctx, &peer);
+	return peer;
+}
+
+/* Counted apart, so that nobody can keep root out. The ledger bounds the number of tasks. */
+static unsigned int *count_of(struct ipc *ipc, const struct peer *peer)
+{
+	return peer->task ? &ipc->of_tasks : peer->uid ? &ipc->of_others : &ipc->of_root;
+}
+
 static int32_t on_accept(qb_ipcs_connection_t *c, uid_t uid, gid_t gid)
 {
+	struct peer peer = peer_of(c, uid, gid);
 	struct ipc *ipc = ipc_of(c);
 	struct ipc_client *client;
-	char user[sizeof(client->peer.user)] = "root";
 
-	if (ipc->connections >= PROTO_CONNECTIONS)
+	if (peer.role == ROLE_NONE)
+		return -EACCES;
+	if (!peer.task && *count_of(ipc, &peer) >= PROTO_CONNECTIONS)
 		return -EMFILE;
-	if (uid != 0) {
-		user_name(uid, user, sizeof(user));
-		if (!in_group(user, gid))
-			return -EACCES;
-		/* The control file that we make must be writable for the client. */
+	/* The control file that we make must be writable for the client. */
+	if (uid != 0)
 		qb_ipcs_connection_auth_set(c, uid, gid, S_IRUSR | S_IWUSR);
-	}
 	client = mem_new(struct ipc_client);
 	client->ipc = ipc;
 	client->c = c;
-	client->peer = (struct peer){ .uid = uid, .role = uid == 0 ? ROLE_ROOT : ROLE_OPERATE };
-	STRCPY(client->peer.user, user);
+	client->peer = peer;
 	client->tokens_us = US_PER_S;
 	client->filled = env_now(&ipc->env);
-	ipc->connections++;
+	++*count_of(ipc, &peer);
 	qb_ipcs_context_set(c, client);
 	return 0;
 }
@@ -188,7 +208,7 @@ static void on_destroyed(qb_ipcs_connection_t *c)
 	vec_each(b, &client->replies)
 		buf_free(b);
 	vec_free(&client->replies);
-	client->ipc->connections--;
+	--*count_of(client->ipc, &client->peer);
 	free(client);
 }
 

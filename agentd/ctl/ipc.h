@@ -5,16 +5,9 @@
 
 #include "base/env.h"
 #include "base/err.h"
-#include "proto/methods.h"
+#include "proto/peer.h"
 
 #include <stddef.h>
-
-/* Who is at the other end, by the kernel's word. */
-struct peer {
-	unsigned int uid;
-	char user[64];		/* its name, or its number */
-	enum role role;
-};
 
 struct ipc;
 struct ipc_client;		/* one connection; valid until `gone` has returned */
@@ -25,6 +18,8 @@ struct ipc_ops {
 	void (*request)(void *ctx, struct ipc_client *client, const struct peer *peer,
 			const char *text, size_t len);
 	void (*gone)(void *ctx, struct ipc_client *client);
+	/* May replace what the kernel and the groups say of one who connects. May be NULL. */
+	void (*identify)(void *ctx, struct peer *peer);
 };
 
 /* In this time an honest client has said who it is, on a machine that is very busy too. */

@@ -45,7 +45,7 @@ struct params {
 	char profile[PARAMS_NAME_MAX];
 	char nodes[1024], reboot[16];
 	bool only_domus, only_new;
-	char idempotency_key[256];
+	char idempotency_key[256], follower[PARAMS_NAME_MAX];
 	uint64_t if_revision;
 	uint64_t version, level, device, retries, delay_s, patience_s;
 	struct json_t *spec, *text, *data, *facts, *params;	/* borrowed from the request */

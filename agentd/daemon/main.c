@@ -26,6 +26,7 @@
 #include "proto/ring_config.h"
 #include "recorder/recorder.h"
 #include "repository/service.h"
+#include "runner/runner.h"
 #include "storage/drbd.h"
 #include "storage/lvm.h"
 #include "store/store.h"
@@ -67,6 +68,8 @@ struct agent {
 	struct recorder *recorder;
 	struct sniffer *sniffer;
 	struct inventory *inventory;
+	char task_program[PATH_MAX], task_logs[PATH_MAX];
+	struct runner *runner;
 	struct desk *desk;
 	struct goodbye *goodbye;
 	struct guard_link guard;
@@ -225,9 +228,19 @@ static void open_inventory(struct agent *a)
 	a->inventory = inventory_new(&(struct inventory_conf){ a->env, a->engine, &a->share.branches[SIDE_FOR_INFO].side, a->sniffer });
 }
 
+static void open_runner(struct agent *a, const struct children *children)
+{
+	find_helper("domus", a->task_program);
+	if (access(a->task_program, X_OK) < 0)
+		find_helper("../bin/domus", a->task_program);
+	snprintf(a->task_logs, sizeof(a->task_logs), "%s/tasks", a->options.state_dir);
+	a->runner = runner_new(&(struct runner_conf){ a->env, *children, a->engine, &a->share.branches[SIDE_FOR_LOGS].side, a->incarnation,
+						      a->task_program, a->task_logs, a->options.socket });
+}
+
 static int open_ctl(struct agent *a, struct err *ret_err)
 {
-	const struct ctl_services services = { &a->share.branches[SIDE_FOR_METER].side, a->repositories, a->recorder, a->inventory };
+	const struct ctl_services services = { &a->share.branches[SIDE_FOR_METER].side, a->repositories, a->recorder, a->inventory, a->runner };
 
 	return ctl_new(&a->env, a->engine, &services, a->options.socket, &a->ctl, ret_err);
 }
@@ -306,6 +319,7 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	side_share_init(&a->share, a->side);
 	open_recorder(a, &children);
 	open_inventory(a);
+	open_runner(a, &children);
 	open_desk(a, &children);
 	open_repositories(a, &children);
 	a->storage = storage_new(&a->env, &children, list_backends(a));
@@ -400,6 +414,7 @@ static void close_parts(struct agent *a)
 	updater_free(a->updater);
 	messenger_free(a->messenger);
 	ctl_free(a->ctl);
+	runner_free(a->runner);
 	inventory_free(a->inventory);
 	sniffer_free(a->sniffer);
 	recorder_free(a->recorder);

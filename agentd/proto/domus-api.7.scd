@@ -110,6 +110,11 @@ VOLUME
 EVENT
 	{seq, index, time_us, subject, kind, severity, actor, fields, cause?, nodes, state, text, count?, first_us?}; see *domus-events*(7).
 
+TASK
+	{id, kind, state, actor, node, object, part, began_us, ended_us, cancelled_by, exit_code, result, progress, cleaning, leftovers:[POOL/NAME]}; see *domus-task*(7).
+	_object_ is null or {type, pool, name}, and _part_ is the last further object that it has claimed. _progress_ is null or the volume that is being copied, as {pool, name, size, per_cent}.
+	_node_ is null for a task without a process. _cleaning_ is true while the leftovers of an ended task are being removed.
+
 BACKUP
 	Its backup.json, with _directory_, _ours_, and where they apply _owner_ (the guest's current name), _namesake_, _expired_ and _problem_.
 
@@ -192,7 +197,7 @@ together migrate as one, and a guest remembers its _home_ (*failback* in *domus-
 
 # LIMITS
 
-A request has at most 128 KiB and 16 nested levels. A client may have 16 unanswered requests and sends at most 500 in a second; 64 clients can be connected.
+A request has at most 128 KiB and 16 nested levels. A client may have 16 unanswered requests and sends at most 500 in a second; 64 clients of root and 64 others can be connected.
 A request whose outcome is not known after 30 s is answered with _unknown_.
 
 # SEE ALSO

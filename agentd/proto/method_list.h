@@ -37,6 +37,30 @@ METHOD(OUTLINE, outline, "outline", READ,
        "all that planning needs, without secrets; brief: without the guests that are stopped and "
        "are to stay so, except `guest`",
        MAY(BOOL, brief), MAY(NAME, guest))
+
+METHOD(TASK_LIST, task_list, "task.list", READ,
+       "[TASK], the newest last; max: of those that are over, only the last so many",
+       MAY_NUMBER(max, 1, INT32_MAX))
+METHOD(TASK_SHOW, task_show, "task.show", READ, "TASK", TASK_ID)
+METHOD(TASK_LOG, task_log, "task.log", READ,
+       "{text, next, more}: what the task has printed, from byte `at` on; ask again with next",
+       TASK_ID, MAY_NUMBER(at, 0, INT32_MAX))
+METHOD(TASK_SUBMIT, task_submit, "task.submit", OPERATE,
+       "runs command, which is {words:[text]} as for domus(8), as a task of that kind on the node "
+       "that is asked, with the caller's rights; index is its id. Only domus gives a follower",
+       NEEDS(NAME, kind), NEEDS_AS(OBJECT, "command", data), MAY(NAME, follower), KEY)
+METHOD(TASK_CANCEL, task_cancel, "task.cancel", OPERATE, "task.show tells when it has ended",
+       TASK_ID, KEY)
+METHOD(TASK_CLAIM, task_claim, "task.claim", OPERATE,
+       "for a task's process: no other task may change this object. new: a guest that is removed "
+       "unless it is started. cleaning: an earlier task whose leftovers are still there, or 0",
+       NEEDS_AS(NAME, "type", kind), POOL, MAY(NAME, name), MAY_AS(BOOL, "new", only_new))
+METHOD(TASK_DISCARD, task_discard, "task.discard", OPERATE,
+       "for a task's process: the volume goes with the guest or template that it deletes next",
+       POOL, NEEDS(NAME, name))
+METHOD(TASK_KEEP, task_keep, "task.keep", OPERATE,
+       "for a task's process: what it has created so far stays")
+
 METHOD(ARM, arm, "arm", OPERATE, "policy fences, recovers and moves by itself again", KEY)
 METHOD(DISARM, disarm, "disarm", OPERATE, "policy keeps its hands off until `arm`", KEY)
 METHOD(GUARD_ON, guard_on, "guard.on", OPERATE,

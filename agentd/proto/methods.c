@@ -44,6 +44,7 @@ enum role method_role(enum method m)
 #define MAY_NUMBER_AS(name, field, min, max) name "?"
 #define POOL				     "pool?"
 #define SIZE				     "size"
+#define TASK_ID				     "id"
 #define COUNTS				     "keep_last?", "hourly?", "daily?", "weekly?", "monthly?"
 #define AS_OF				     "as_of?"
 #define KEY				     "idempotency_key?"

@@ -15,7 +15,7 @@
 #define PROTO_REQUEST_MAX    (128 * 1024)	/* bytes of a request's JSON text */
 #define PROTO_PARAMS_MAX     20			/* of one method */
 #define PROTO_DEPTH_MAX	     16			/* nested objects and arrays */
-#define PROTO_CONNECTIONS    64
+#define PROTO_CONNECTIONS    64			/* of root, and as many of all others together; tasks are not counted */
 #define PROTO_UNDER_WAY	     16			/* unanswered requests of one connection */
 #define PROTO_RATE_PER_S     500		/* requests of one connection */
 #define PROTO_CHUNK_MAX	     (60 * 1024)	/* bytes of one message of a reply */
@@ -31,6 +31,11 @@
 #define PROTO_EVENTS_MAX     200		/* in one reply */
 #define PROTO_EXPORT_PART    (1024 * 1024)	/* bytes in one reply, as twice as many digits */
 #define PROTO_IMPORT_PART    (48 * 1024)	/* bytes in one request, that a client should send */
+#define PROTO_LOG_PART	     (24 * 1024)	/* bytes in one reply of task.log */
+
+/* Between an agent and the process of its task. */
+#define PROTO_TASK_OPTION    "--task"
+#define PROTO_LOG_SUFFIX     ".log"		/* after the task's id */
 
 /* METHOD_STATUS and so on: method_list.h says what each does. */
 #define METHOD(kind, ...) METHOD_##kind,

@@ -10,7 +10,6 @@ from __future__ import annotations
 import itertools
 import json
 import shutil
-import signal
 import subprocess
 import time
 from collections import Counter, deque
@@ -22,6 +21,7 @@ from hypothesis.stateful import RuleBasedStateMachine, rule, run_state_machine_a
 from clusterkit import Cluster
 from datakit import EMPTY, Disks, age_backups, bare_guest, volumes_of
 from labkit import DomusFailed, domus, wait_for
+from taskkit import await_none, begin, strike
 
 NAMES = ("web", "db", "mail", "files", "print", "wiki")
 DAY_US = 86400 * 10**6
@@ -398,27 +398,20 @@ class Operator:
         if not (chosen := self.choose_restore(which, number)):
             return False
         name, words, backup = chosen
-        self.tally.history.append(f"{self.node.name}: {' '.join(words)}, interrupted in way {how % 3} after {after_ms} ms")
-        child = subprocess.Popen(self.node.command("domus", *words), env=self.node.environment(), stdin=subprocess.DEVNULL,
-                                 stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL, start_new_session=True)
+        self.tally.history.append(f"{self.node.name}: {' '.join(words)}, interrupted in way {how % 4} after {after_ms} ms")
+        child = begin(self.node, *words, stdout=subprocess.DEVNULL, stderr=subprocess.DEVNULL)
         try:
             child.wait(after_ms / 1000)
         except subprocess.TimeoutExpired:
-            self.interrupt(child, how % 3)
+            strike(self.cluster, self.node, child, ("agent", "ctrl-c", "command", "task")[how % 4])
         child.wait(180)
         self.cluster.settle(90)
+        await_none(self.cluster)
         self.await_rest()
         if name in self.names():
             now = self.fetch(name).markers
             self.expect(name, now if name in self.guests and now == self.guests[name].markers else backup.markers)
         return child.returncode != 0
-
-    def interrupt(self, child: subprocess.Popen, way: int) -> None:
-        if way:
-            subprocess.run(["pkill", f"-{(signal.SIGINT, signal.SIGKILL)[way - 1].value}", "-s", str(child.pid), "-x", "domus"], check=False)
-        else:
-            self.node.agent("kill")
-            self.node.agent("start")
 
     # ---- sites ----
 

@@ -10,6 +10,7 @@ import pytest
 
 from installkit import console, make_iso, notes
 from labkit import GUEST_CMDLINE, DomusFailed, Qmp, guest_address, wait_for
+from taskkit import open_tasks
 
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f"
 SMALL = ("--memory", "256M", "--disk-size", "64M", "--format", "raw")
@@ -122,9 +123,10 @@ def test_signals(cluster, iso, tmp_path, moment, ending):
         assert process.wait(60) == -ending
     assert not list(tmp_path.iterdir())
     if ending == signal.SIGHUP:
+        (task,) = open_tasks(cluster)
         assert cluster.guest("new")["installation"]["phase"] == "running"
-    else:
-        assert_nothing_left(cluster)
+        cluster.ask("task", "cancel", str(task["id"]))
+    assert_nothing_left(cluster)
 
 
 def test_guests_share_an_iso_and_none_writes_it(cluster, iso):

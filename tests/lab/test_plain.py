@@ -38,6 +38,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "backup list": ("", set()),
     "repository list": ("", set()),
     "template list": ("", set()),
+    "task list": ("", set()),
     "template script": ("", set()),
     "diff": ("/srv/site", {1}),
     "volume list": ("", set()),
@@ -98,6 +99,7 @@ CHANGES = {
     "apply",    # see test_site.py
     *(f"template {verb}" for verb in "create instance show diff rollback delete".split()),    # see test_template.py
     "guest save",    # see test_saved.py
+    *(f"task {verb}" for verb in "show log wait cancel".split()),    # see test_tasks.py
     "guest adopt",    # see xenlab_host.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.

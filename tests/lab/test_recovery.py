@@ -4,11 +4,9 @@
 from __future__ import annotations
 
 import json
-import os
 import re
 import shlex
 import shutil
-import signal
 import subprocess
 from pathlib import Path
 
@@ -18,6 +16,7 @@ from clusterkit import REFUSED, Cluster, refusal
 from datakit import Disks, bare_guest
 from labkit import domus, wait_for
 from recoverykit import MARKERS, PASSPHRASE, RUNNING, SECRET, await_stored, build_appliance, build_site, create_repository, is_back, lose_cluster, say
+from taskkit import strike
 
 GUIDE = Path(__file__).parents[2] / "docs/recovery.md"
 RESTORE = ("cluster", "restore", "/srv/nas", "--passphrase-file", "/srv/passphrase")
@@ -255,7 +254,7 @@ def test_an_interrupted_restore_leaves_no_secrets(own):
                           stdout=subprocess.DEVNULL, start_new_session=True) as restore:
         wait_for(lambda: own.ask("volume", "list"), 60, "the restore creates no volume")
         assert sites()
-        os.killpg(restore.pid, signal.SIGKILL)
+        strike(own, n1, restore, "task")
     wait_for(lambda: not sites(), 20, "the site with the secrets stays")
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
     assert is_back(own) and not sites()

@@ -15,6 +15,7 @@ static const char outline[] =
 static const char *const answers[][2] = {
 	{ "outline", outline },
 	{ "update.show", "{\"state\":\"done\"}" },
+	{ "task.show", "{\"state\":\"done\"}" },
 	{ "guest.console", "{\"here\":true,\"vnc\":\"x.vnc\"}" },
 	{ "guest.screenshot", "{\"png\":\"89504e47\"}" },
 	{ "alert.list", "[{\"name\":\"x\",\"tested\":1}]" },
@@ -52,6 +53,10 @@ static const char *const arguments[][2] = {
 	{ "resource stop", "x x 1" },
 	{ "resource migrate", "x x 0 0" },
 	{ "backup schedule", "x daily=1" },
+	{ "task show", "1" },
+	{ "task log", "1" },
+	{ "task wait", "1" },
+	{ "task cancel", "1" },
 	{ "backup job", "set x guests=x daily=1 --to x" },
 };
 

@@ -3,6 +3,7 @@
  * their names and the guest its definition. Up to then an interruption leaves the guest as it was. */
 #include "cli/guest/change.h"
 #include "restore.h"
+#include "cli/task/task.h"
 #include "cli/text.h"
 
 #include "base/mem.h"
@@ -191,7 +192,15 @@ static int confirm_and_restore(struct restore *r)
 	if (r->old.result && !cli_flag(r->cli, OPT_JSON) && !cli_agrees(r->cli, "Restore it?"))
 		return cli_error(r->cli, EXIT_REFUSED, "backup restore: nothing was changed");
 	fflush(r->cli->io->out);
+	task_begun(r->cli);
 	return restore(r);
+}
+
+static int claim(struct cli *cli, const char *name)
+{
+	if (cli_flag(cli, OPT_ONLY) && cli_flag(cli, OPT_AS))
+		return task_claim_volume(cli, cli->options[OPT_POOL] ?: "default", name);
+	return task_claim(cli, OBJECT_GUEST, name);
 }
 
 int backup_restore(struct cli *cli)
@@ -202,7 +211,7 @@ int backup_restore(struct cli *cli)
 	if (!spec_name_ok(r.name))
 		return cli_error(cli, EXIT_USAGE,
 				 "backup restore: a name is of letters, digits, '.', '-' and '_'");
-	ret = cli_connect(cli) ?: backup_choose(cli, backup_id_given(cli), &r.view);
+	ret = cli_connect(cli) ?: claim(cli, r.name) ?: backup_choose(cli, backup_id_given(cli), &r.view);
 	ret = ret ?: restore_plan(&r) ?: confirm_and_restore(&r);
 	backup_view_clear(&r.view);
 	reply_clear(&r.old);

@@ -75,7 +75,7 @@ static int run_create(struct cli *cli)
 	json_object_set_new(params, "full", json_boolean(cli_flag(cli, OPT_FULL)));
 	if (cli_flag(cli, OPT_NO_WAIT))
 		return cli_order(cli, METHOD_BACKUP_CREATE, params, "requested the backup");
-	made_hold(cli);
+	made_hold_for_cancel(cli);
 	ret = cli_call(cli, METHOD_BACKUP_CREATE, params, &r)
 		      ?: await(cli, (uint64_t)cli_int(r.result, "index"));
 	reply_clear(&r);
@@ -221,7 +221,8 @@ const struct cli_verb cli_backup_verbs[] = {
 	{ "verify", "GUEST [ID]", 1, 2, OPT(IN), "verify the checksums of a backup", backup_verify,
 	  0 },
 	{ "restore", "GUEST [ID]", 1, 2,
-	  OPT(IN) | OPT(AS) | OPT(ONLY) | OPT(POOL) | OPT(DRY_RUN) | OPT(YES) | OPT(FORCE),
+	  TASK_OPTIONS | OPT(IN) | OPT(AS) | OPT(ONLY) | OPT(POOL) | OPT(DRY_RUN) | OPT(YES) |
+		  OPT(FORCE),
 	  "restore a guest, or one of its disks", backup_restore, 0 },
 	{ "files", "GUEST [ID] PATH", 2, 3, OPT(IN) | OPT(FILESYSTEM),
 	  "list a directory inside a backup", backup_files, 0 },

@@ -42,13 +42,25 @@ static int read_file(struct cli *cli, const char *path, char ret[static PASSPHRA
 	return rc;
 }
 
+static void ask_secret(struct cli *cli, const char *prompt, char ret[static PASSPHRASE_MAX])
+{
+	if (cli->io->ask_secret)
+		cli->io->ask_secret(cli->io, prompt, ret, PASSPHRASE_MAX);
+	else
+		mem_strcpy(ret, PASSPHRASE_MAX, getpass(prompt) ?: "");
+}
+
 static int ask(struct cli *cli, bool is_new, char ret[static PASSPHRASE_MAX])
 {
-	mem_strcpy(ret, PASSPHRASE_MAX,
-		   getpass(is_new ? "New passphrase for the stored secrets (Enter for none): "
-				  : "Passphrase of the repository: ")
-			   ?: "");
-	if (is_new && *ret && strcmp(ret, getpass("Repeat it: ") ?: "") != 0)
+	char again[PASSPHRASE_MAX] = "";
+
+	ask_secret(cli,
+		   is_new ? "New passphrase for the stored secrets (Enter for none): "
+			  : "Passphrase of the repository: ",
+		   ret);
+	if (is_new && *ret)
+		ask_secret(cli, "Repeat it: ", again);
+	if (is_new && strcmp(ret, again) != 0)
 		return cli_error(cli, EXIT_USAGE, "the two passphrases differ");
 	trim(ret);
 	return 0;

@@ -3,16 +3,13 @@
 #include "recovery.h"
 
 #include "cli/site/site_compose.h"
+#include "cli/task/task.h"
 
 #include "base/mem.h"
-#include "base/tree.h"
+#include "base/temp.h"
 #include "policy/text.h"
 
-#include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #define SOURCE "the stored configuration"
 
@@ -178,32 +175,6 @@ static void name_next_steps(const struct recovery *r)
 				cli_str(repository, "name"));
 }
 
-/* A child removes @directory as soon as @ret_fd is closed, so also when this process is killed. */
-static pid_t start_remover(const char *directory, int *ret_fd)
-{
-	int fds[2];
-	pid_t pid;
-	char c;
-
-	if (pipe2(fds, O_CLOEXEC) < 0)
-		return -1;
-	pid = fork();
-	if (pid == 0) {
-		setsid();
-		dup2(fds[0], STDIN_FILENO);
-		closefrom(STDIN_FILENO + 1);
-		while (read(STDIN_FILENO, &c, 1) < 0 && errno == EINTR)
-			continue;
-		tree_remove(directory);
-		_exit(0);
-	}
-	close(fds[0]);
-	if (pid < 0)
-		close(fds[1]);
-	*ret_fd = fds[1];
-	return pid;
-}
-
 static size_t count_left_out(const site_changes *changes)
 {
 	const struct site_change *c;
@@ -227,16 +198,16 @@ static bool has_begun(const site_changes *changes)
 /* The site holds secrets, so it stays in memory. One guest that fails does not keep the others down. */
 static int restore(struct recovery *r)
 {
-	char directory[] = "/run/domus-restore-XXXXXX";
 	struct reply stamp;
-	int ret, fd = -1;
-	pid_t remover = mkdtemp(directory) ? start_remover(directory, &fd) : -1;
+	struct temp temp;
+	int ret = temp_open(&temp, "/run", "domus-restore");
 
-	if (remover < 0)
-		return cli_error(r->cli, 1, "cluster restore: %s: %s", directory, strerror(errno));
-	ret = plan_changes(r, directory, &stamp) ?: site_apply(r->cli, &r->notes, &stamp, true);
-	close(fd);
-	waitpid(remover, NULL, 0);
+	if (ret < 0)
+		return cli_error(r->cli, 1,
+				 "cluster restore: cannot create a directory in /run: %s",
+				 strerror(-ret));
+	ret = plan_changes(r, temp.path, &stamp) ?: site_apply(r->cli, &r->notes, &stamp, true);
+	temp_close(&temp);
 	if (cli_flag(r->cli, OPT_DRY_RUN) || (ret && !has_begun(&r->notes)))
 		return ret;
 	ret = recovery_mark_done(r) ?: ret;
@@ -258,7 +229,8 @@ int cluster_restore(struct cli *cli)
 							.restores = json_object(),
 							.states = json_object() };
 
-	return fetch_cluster(&r)                                   ?:
+	return task_claim(cli, OBJECT_CLUSTER, NULL)               ?:
+	       fetch_cluster(&r)                                   ?:
 	       recovery_read(&r, cli_str(r.present, "cluster_id")) ?:
 	       recovery_plan(&r)                                   ?: restore(&r);
 }

@@ -71,7 +71,7 @@ const struct cli_verb cli_cluster_verbs[] = {
 	  0 },
 	{ "leave", "[NODE]", 0, 1, OPT(NO_WAIT) | OPT(FORCE),
 	  "remove an empty node (default: this one) from the cluster", run_leave, 0 },
-	{ "restore", "DIRECTORY", 1, 1, OPT(CONFIGURATION) | OPT(PASSPHRASE_FILE) | OPT(OLD_CLUSTER_IS_OFF) | OPT(FORCE) | OPT(DRY_RUN) | OPT(YES),
+	{ "restore", "DIRECTORY", 1, 1, OPT(CONFIGURATION) | OPT(PASSPHRASE_FILE) | OPT(OLD_CLUSTER_IS_OFF) | OPT(FORCE) | OPT(DRY_RUN) | OPT(YES) | TASK_OPTIONS,
 	  "restore a lost cluster from its repository (man 7 domus-backup)", cluster_restore, 0 },
 	{ "timing", "[steady|fast]", 0, 1, OPT(KEEP_TOKEN),
 	  "show or change how long a network outage the cluster tolerates", cluster_timing, 0 },

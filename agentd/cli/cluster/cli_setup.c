@@ -41,19 +41,42 @@ int cli_setup_exec(struct cli *cli, char **argv)
 		"setup: this machine has only the command line; run `apt-get install domus-agent`");
 }
 
+static void copy_output(FILE *from, FILE *to)
+{
+	char chunk[4096];
+	size_t n;
+
+	if (!from)
+		return;
+	rewind(from);
+	while ((n = fread(chunk, 1, sizeof(chunk), from)) > 0)
+		fwrite(chunk, 1, n, to);
+	fclose(from);
+}
+
+/* The streams of a task have no descriptors, so there the output goes by way of files. */
 int cli_setup_run(struct cli *cli, const char *const *words)
 {
+	FILE *out = cli->io->worker ? tmpfile() : NULL, *err = cli->io->worker ? tmpfile() : NULL;
 	const char *argv[8] = { "setup" };
-	int status;
+	int status = -1;
 	pid_t pid;
 
 	for (size_t i = 0; words[i] && i + 2 < ARRAY_SIZE(argv); i++)
 		argv[i + 1] = words[i];
 	fflush(NULL);
 	pid = fork();
+	if (pid == 0 && out && err) {
+		dup2(fileno(out), STDOUT_FILENO);
+		dup2(fileno(err), STDERR_FILENO);
+	}
 	if (pid == 0)
 		_exit(cli_setup_exec(cli, (char **)argv));
-	if (pid < 0 || waitpid(pid, &status, 0) < 0 || !WIFEXITED(status))
+	if (pid > 0)
+		waitpid(pid, &status, 0);
+	copy_output(out, cli->io->out);
+	copy_output(err, cli->io->err);
+	if (!WIFEXITED(status))
 		return cli_error(cli, reply_exit_code(REPLY_FAILED),
 				 "domus-setup did not finish; run this command again");
 	return WEXITSTATUS(status);

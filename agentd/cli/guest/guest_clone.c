@@ -3,6 +3,8 @@
 #include "change.h"
 #include "settings.h"
 
+#include "cli/task/task.h"
+
 #include <string.h>
 
 json_t *clone_volume_name(const char *original, const char *clone, const char *volume)
@@ -130,9 +132,12 @@ static int define(struct change *c, const char *name)
 int guest_clone(struct cli *cli)
 {
 	const char *name = cli->args[1];
+	int ret = task_claim_new_guest(cli, name);
 	struct change c;
-	int ret = change_begin(cli, cli->args[0], &c) ?: clone_identity(&c, name);
 
+	if (ret)
+		return ret;
+	ret = change_begin(cli, cli->args[0], &c) ?: clone_identity(&c, name);
 	if (ret == 0)
 		ret = clone_check_new(cli, name) ?: clone_volumes(&c);
 	if (ret == 0)

@@ -2,6 +2,7 @@
  * domus guest delete. */
 #include "change.h"
 
+#include "cli/task/task.h"
 #include "policy/backup.h"
 
 #include <fnmatch.h>
@@ -136,8 +137,10 @@ int guest_delete(struct cli *cli)
 {
 	_cleanup_(buf_free) struct buf names = { 0 };
 	made_volumes own = { 0 };
-	struct reply r;
-	int ret = cli_call(cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", cli->args[0]), &r);
+	struct reply r = { 0 };
+	int ret = task_claim(cli, OBJECT_GUEST, cli->args[0])
+			  ?: cli_call(cli, METHOD_GUEST_SHOW,
+				      json_pack("{s:s}", "name", cli->args[0]), &r);
 
 	if (ret == 0 && *cli_str(r.result, "node"))
 		ret = cli_error(cli, EXIT_REFUSED, "guest delete: %s is %s; stop it first",
@@ -145,7 +148,7 @@ int guest_delete(struct cli *cli)
 	if (ret == 0 && cli_flag(cli, OPT_DISKS))
 		ret = list_own(cli, r.result, &own, &names) ?: ask(cli, &names);
 	if (ret == 0)
-		ret = delete_all(cli, r.result, &own, &names);
+		ret = task_discard(cli, &own) ?: delete_all(cli, r.result, &own, &names);
 	vec_free(&own);
 	reply_clear(&r);
 	return ret;

@@ -5,6 +5,7 @@
 #include "cli/guest/change.h"
 #include "cli/guest/definition.h"
 #include "cli/guest/guest_verbs.h"
+#include "cli/task/task.h"
 
 #include "base/saved.h"
 
@@ -156,7 +157,9 @@ static int define_foreign(struct cli *cli, const struct format *format, const st
 				 cli->verb->name);
 	if (foreign_read(format, text, &wishes, &b.read, &err) < 0)
 		return foreign_file_refuse(cli, err.text);
-	code = ask_pools(cli, &pools) ?: settle_hypervisor(&b, format, text, &wishes);
+	code = task_claim(cli, OBJECT_GUEST,
+			  cli_str(json_object_get(b.read, "definition"), "name"));
+	code = code ?: ask_pools(cli, &pools) ?: settle_hypervisor(&b, format, text, &wishes);
 	b.pools = pools.result;
 	if (code == 0)
 		code = bring_plan(&b) ?: check_replaced(&b) ?: bring_define(&b, ret);

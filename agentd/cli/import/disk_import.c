@@ -3,6 +3,9 @@
 #include "disk_import.h"
 
 #include "cli/guest/definition.h"
+#include "cli/task/task.h"
+
+#include "base/temp.h"
 
 #include <fcntl.h>
 #include <stdlib.h>
@@ -92,14 +95,16 @@ static int stage_and_copy(struct bring *b, struct brought *one)
 				     ? getenv("TMPDIR") ?: "/var/tmp"
 				     : cli_str(pool, "path");
 	_cleanup_(buf_free) struct buf path = { 0 };
+	_cleanup_(temp_close) struct temp temp = { 0 };
+	int fd, r = temp_open(&temp, folder, ".domus-stage");
 	struct err err;
-	int fd, r;
 
-	buf_printf(&path, "%s/.domus-stage-XXXXXX", folder);
-	fd = mkostemp(path.data, O_CLOEXEC);
+	buf_printf(&path, "%s/disk", temp.path);
+	fd = r < 0 ? -1 : open(path.data, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd < 0)
 		return cli_error(b->cli, 1, "guest %s: %s: %s", b->cli->verb->name, folder,
-				 strerror(errno));
+				 strerror(r < 0 ? -r : errno));
+	task_begun(b->cli);
 	r = one->member ? ova_read(one->path, one->member, write_piece, &fd, &err)
 			: copy_device(one->path, fd, &err);
 	if (close(fd) < 0 && r == 0)
@@ -109,7 +114,6 @@ static int stage_and_copy(struct bring *b, struct brought *one)
 			      b->cli->verb->name, one->path, folder, err.text);
 	else
 		r = import_file(b, one, path.data);
-	unlink(path.data);
 	return r;
 }
 

@@ -2,6 +2,8 @@
  * domus guest install: its options, and the order of its steps. */
 #include "install.h"
 
+#include "cli/task/task.h"
+
 #include "base/mem.h"
 #include "spec/spec.h"
 #include "cli/text.h"
@@ -140,6 +142,11 @@ static int choose_pool(struct install *in)
 }
 
 /* The cluster would refuse both later, but only after minutes of copying. */
+static int claim(struct install *in)
+{
+	return task_claim_new_guest(in->cli, in->name);
+}
+
 static int check_name_is_free(struct install *in)
 {
 	json_auto_t *volume = NULL;
@@ -244,12 +251,19 @@ static void clear_up(struct install *in, int exit_code)
 int guest_install(struct cli *cli)
 {
 	static install_fn *const steps[] = {
-		check_options,        read_options,
-		install_read_answers, choose_pool,
-		check_name_is_free,   check_node,
-		open_scratch,         install_find_source,
-		install_find_system,  install_settle_answers,
-		install_make_spec,    carry_out,
+		check_options,
+		read_options,
+		install_read_answers,
+		choose_pool,
+		claim,
+		check_name_is_free,
+		check_node,
+		open_scratch,
+		install_find_source,
+		install_find_system,
+		install_settle_answers,
+		install_make_spec,
+		carry_out,
 	};
 	struct install in = { .cli = cli, .name = cli->args[0] };
 	int ret = 0;

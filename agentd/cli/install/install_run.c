@@ -6,6 +6,7 @@
 #include "base/mem.h"
 #include "base/mono.h"
 #include "cli/show.h"
+#include "cli/task/task.h"
 #include "cli/text.h"
 #include "cli/event_kind.h"
 
@@ -181,7 +182,8 @@ static void take_back(struct install *in)
 	if (install_order(in, METHOD_GUEST_STOP,
 			  json_pack("{s:s, s:b}", "name", in->name, "now", 1)) == 0 &&
 	    follow(&f, &r) == 0 && !in_phase(r.result, "done"))
-		in->stays = install_order(in, METHOD_GUEST_UNDEFINE, name_of(in)) != 0;
+		in->stays = task_discard(in->cli, &in->made) ||
+			    install_order(in, METHOD_GUEST_UNDEFINE, name_of(in));
 	reply_clear(&r);
 }
 

@@ -3,6 +3,7 @@
 #include "site.h"
 
 #include "cli/guest/change.h"
+#include "cli/task/task.h"
 #include "cli/text.h"
 
 #include "policy/text.h"
@@ -155,7 +156,7 @@ static int run_apply(struct cli *cli)
 	_cleanup_(site_changes_clear) site_changes changes = { 0 };
 	struct reply stamp;
 
-	return plan(cli, &changes, &stamp) ?: site_apply(cli, &changes, &stamp, false);
+	return task_claim(cli, OBJECT_CLUSTER, NULL) ?: plan(cli, &changes, &stamp) ?: site_apply(cli, &changes, &stamp, false);
 }
 
 static int run_diff(struct cli *cli)
@@ -173,7 +174,7 @@ static int run_diff(struct cli *cli)
 }
 
 const struct cli_verb cli_apply_verbs[] = {
-	{ "", "DIRECTORY", 1, 1, OPT(YES) | OPT(DRY_RUN),
+	{ "", "DIRECTORY", 1, 1, OPT(YES) | OPT(DRY_RUN) | TASK_OPTIONS,
 	  "apply the desired state from a site directory (man 5 domus-site)", run_apply, 0 },
 	{ 0 }
 };

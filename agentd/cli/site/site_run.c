@@ -4,6 +4,7 @@
 
 #include "cli/rollback.h"
 #include "cli/show.h"
+#include "cli/task/task.h"
 
 #include "policy/text.h"
 
@@ -26,7 +27,7 @@ static int run_verb(struct cli *cli, const arguments *words, char *input, bool s
 
 	fflush(io.out);
 	io.socket = cli->options[OPT_SOCKET] ?: io.socket;
-	io.in_tty = io.out_tty = false;
+	io.in_tty = io.out_tty = io.is_outermost = false;
 	io.in = input ? fmemopen(input, strlen(input), "r") : io.in;
 	if (!speaks || cli_flag(cli, OPT_JSON))
 		io.out = open_memstream(&unheard, &len);
@@ -158,6 +159,7 @@ static int run_one(struct cli *cli, struct site_change *first, const struct site
 	vec_free(&words);
 	if (ret == 0 && first->grows_to)
 		ret = grow(cli, first);
+	ret = ret ?: task_keep(cli);
 	for (struct site_change *c = first; ret == 0 && c <= last; c++)
 		c->done = true;
 	return ret;

@@ -4,6 +4,7 @@
 
 #include "cli/guest/change.h"
 #include "cli/show.h"
+#include "cli/task/task.h"
 
 #include "media/identity.h"
 #include "policy/backup.h"
@@ -79,7 +80,7 @@ static int run_create(struct cli *cli)
 	const char *name = cli->args[0];
 	int64_t number = 0;
 	struct change c;
-	int ret = next_version(cli, name, &number);
+	int ret = task_claim(cli, OBJECT_TEMPLATE, name) ?: next_version(cli, name, &number);
 
 	if (ret)
 		return ret;
@@ -140,7 +141,7 @@ static int run_instance(struct cli *cli)
 	_cleanup_(template_clear) struct chosen_template t = { 0 };
 	const char *name = cli->args[1];
 	struct change c = { .cli = cli };
-	int ret = template_choose(cli, cli->args[0], &t) ?: clone_check_new(cli, name);
+	int ret = task_claim(cli, OBJECT_GUEST, name) ?: template_choose(cli, cli->args[0], &t) ?: clone_check_new(cli, name);
 
 	if (ret)
 		return ret;
@@ -179,25 +180,40 @@ static int ask(struct cli *cli, const struct chosen_template *t)
 	return cli_error(cli, EXIT_REFUSED, "template delete: cancelled; %s stays", cli->args[0]);
 }
 
-/* Its own copies go, and a cloud-init seed that nothing reads any more. */
-static int delete_volume(struct cli *cli, const json_t *used)
+static bool is_deleted(const struct chosen_template *t, const json_t *version)
 {
-	json_auto_t *volume = NULL;
-	struct volume_name v;
-	int ret;
-
-	STRCPY(v.pool, cli_str(used, "pool"));
-	STRCPY(v.name, cli_str(used, "name"));
-	ret = volume_fetch(cli, &v, &volume);
-	if (ret || !volume || *cli_str(volume, "guest") || cli_int(volume, "templates"))
-		return ret;
-	if (cli_bool(volume, "shared") &&
-	    !(cli_bool(volume, "read_only") && backup_names_seed(v.name)))
-		return 0;
-	return volume_delete(cli, &v);
+	return !t->named || version == t->version;
 }
 
-static int delete_volumes(struct cli *cli, const struct chosen_template *t)
+static int64_t count_uses(const struct chosen_template *t, const struct volume_name *v)
+{
+	const json_t *version;
+	int64_t uses = 0;
+	size_t i;
+
+	json_array_foreach(json_object_get(t->whole, "versions"), i, version)
+		uses += is_deleted(t, version) &&
+			volume_find(json_object_get(version, "volumes"), v);
+	return uses;
+}
+
+/* Its own copies go, and a cloud-init seed that nothing else reads. */
+static int add_if_own(struct cli *cli, const struct chosen_template *t, struct volume_name v,
+		      made_volumes *own)
+{
+	json_auto_t *volume = NULL;
+	int ret = volume_fetch(cli, &v, &volume);
+
+	if (ret || !volume || *cli_str(volume, "guest") ||
+	    cli_int(volume, "templates") > count_uses(t, &v))
+		return ret;
+	if (!cli_bool(volume, "shared") ||
+	    (cli_bool(volume, "read_only") && backup_names_seed(v.name)))
+		vec_push(own, v);
+	return 0;
+}
+
+static int list_own(struct cli *cli, const struct chosen_template *t, made_volumes *own)
 {
 	json_t *version, *used;
 	size_t i, k;
@@ -205,8 +221,17 @@ static int delete_volumes(struct cli *cli, const struct chosen_template *t)
 
 	json_array_foreach(json_object_get(t->whole, "versions"), i, version)
 		json_array_foreach(json_object_get(version, "volumes"), k, used)
-			if (!t->named || version == t->version)
-				ret = delete_volume(cli, used) ?: ret;
+			if (ret == 0 && is_deleted(t, version))
+				ret = add_if_own(cli, t, volume_name_of(used), own);
+	return ret;
+}
+
+static int delete_volumes(struct cli *cli, const made_volumes *own)
+{
+	int ret = 0;
+
+	for (size_t i = 0; i < own->n; i++)
+		ret = volume_delete(cli, &own->v[i]) ?: ret;
 	if (ret)
 		cli_error(cli, 0,
 			  "%s is deleted, but not all of its volumes; see `domus volume list`",
@@ -216,19 +241,23 @@ static int delete_volumes(struct cli *cli, const struct chosen_template *t)
 
 static int run_delete(struct cli *cli)
 {
+	_cleanup_(mem_freep) char *name = mem_strndup(cli->args[0], strcspn(cli->args[0], "@"));
 	_cleanup_(template_clear) struct chosen_template t = { 0 };
 	_cleanup_(reply_clear) struct reply r = { 0 };
-	int ret = template_choose(cli, cli->args[0], &t) ?: ask(cli, &t);
+	made_volumes own = { 0 };
+	int ret = task_claim(cli, OBJECT_TEMPLATE, name) ?: template_choose(cli, cli->args[0], &t);
 
+	ret = ret ?: ask(cli, &t) ?: list_own(cli, &t, &own) ?: task_discard(cli, &own);
 	if (ret == 0)
 		ret = cli_call(cli, METHOD_TEMPLATE_DELETE,
 			       json_pack("{s:s, s:O*}", "name", cli_str(t.whole, "name"), "version",
 					 t.named ? json_object_get(t.version, "version") : NULL),
 			       &r)
-			      ?: delete_volumes(cli, &t);
+			      ?: delete_volumes(cli, &own);
 	if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s is deleted, with its disks\n",
 			t.named ? t.title : cli_str(t.whole, "name"));
+	vec_free(&own);
 	return ret;
 }
 
@@ -247,17 +276,17 @@ const struct cli_verb cli_template_verbs[] = {
 	{ "list", "", 0, 0, OPT(CURRENT), "list all templates", template_list, 0 },
 	{ "show", "TEMPLATE[@VERSION]", 1, 1, OPT(CURRENT),
 	  "show its versions, notes and instances", template_show, 0 },
-	{ "create", "TEMPLATE GUEST", 2, 2, OPT(NOTE) | OPT(SNAPSHOT),
+	{ "create", "TEMPLATE GUEST", 2, 2, OPT(NOTE) | OPT(SNAPSHOT) | TASK_OPTIONS,
 	  "copy a stopped guest into a template, or into its next version", run_create, 0 },
 	{ "define", "TEMPLATE[@VERSION] FILE|-", 2, 2, OPT(NOTE),
 	  "create a version from a definition and its volumes", run_define, 0 },
-	{ "instance", "TEMPLATE[@VERSION] NEW [KEY=VALUE...]", 2, -1, OPT(THIN),
+	{ "instance", "TEMPLATE[@VERSION] NEW [KEY=VALUE...]", 2, -1, OPT(THIN) | TASK_OPTIONS,
 	  "create a guest from the template", run_instance, 0 },
 	{ "diff", "TEMPLATE [FROM [TO]]", 1, 3, OPT(CURRENT), "compare two versions", template_diff,
 	  0 },
 	{ "rollback", "TEMPLATE [VERSION]", 1, 2, 0,
 	  "use the previous version, or that one, for new instances", run_rollback, 0 },
-	{ "delete", "TEMPLATE[@VERSION]", 1, 1, OPT(YES),
+	{ "delete", "TEMPLATE[@VERSION]", 1, 1, OPT(YES) | TASK_OPTIONS,
 	  "delete all versions, or one, with the disks", run_delete, 0 },
 	{ "script", "", 0, 0, 0, "print a sysprep script that gives each clone its own identity",
 	  run_script, 0 },

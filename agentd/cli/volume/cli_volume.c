@@ -110,6 +110,7 @@ enum verdict volume_create_look(struct follow *f, const struct reply *r, struct 
 	}
 	buf_printf(text, "%s: ", f->name);
 	volume_state_out(text, volume);
+	progress_out(&f->progress, volume, f->now_us, text);
 	return FOLLOW_ON;
 }
 

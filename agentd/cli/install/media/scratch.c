@@ -38,31 +38,29 @@ static void hold_signals(struct scratch *s)
 int scratch_open(struct scratch *s, struct err *ret_err)
 {
 	const char *tmp = getenv("TMPDIR");
+	int rc;
 
 	if (!tmp || *tmp != '/')
 		tmp = "/var/tmp";
-	snprintf(s->folder, sizeof(s->folder), "%s/domus-install-XXXXXX", tmp);
-	if (!mkdtemp(s->folder)) {
-		s->folder[0] = '\0';
+	rc = temp_open(&s->directory, tmp, "domus-install");
+	if (rc < 0)
 		return err_set(ret_err, -EIO, "cannot make a directory in %s: %s", tmp,
-			       strerror(errno));
-	}
+			       strerror(-rc));
 	hold_signals(s);
 	return 0;
 }
 
 void scratch_remove(const struct scratch *s)
 {
-	if (s->folder[0])
-		tree_remove(s->folder);
+	if (s->directory.path[0])
+		tree_remove(s->directory.path);
 }
 
 void scratch_close(struct scratch *s)
 {
-	if (!s->folder[0])
+	if (!s->directory.path[0])
 		return;
-	scratch_remove(s);
-	s->folder[0] = '\0';
+	temp_close(&s->directory);
 	sigprocmask(SIG_SETMASK, &s->before, NULL);
 }
 
@@ -81,7 +79,7 @@ struct scratch_path scratch_path(const struct scratch *s, const char *name)
 {
 	struct scratch_path path;
 
-	snprintf(path.text, sizeof(path.text), "%s/%s", s->folder, name);
+	snprintf(path.text, sizeof(path.text), "%s/%s", s->directory.path, name);
 	return path;
 }
 
@@ -92,7 +90,8 @@ int scratch_append(const struct scratch *s, const char *name, const struct buf *
 	size_t written;
 	FILE *f;
 
-	for (char *at = path.text + strlen(s->folder); (at = strchr(at + 1, '/')); *at = '/') {
+	for (char *at = path.text + strlen(s->directory.path); (at = strchr(at + 1, '/'));
+	     *at = '/') {
 		*at = '\0';
 		mkdir(path.text, 0700);
 	}
@@ -119,7 +118,7 @@ static int spawn(const struct scratch *s, const char *const *argv, pid_t *ret_pi
 	env[0] = (char *)"TMPDIR=.";
 	memcpy(env + 1, environ, n * sizeof(*env));
 	posix_spawn_file_actions_init(&files);
-	posix_spawn_file_actions_addchdir_np(&files, s->folder);
+	posix_spawn_file_actions_addchdir_np(&files, s->directory.path);
 	posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
 	posix_spawn_file_actions_addopen(&files, STDOUT_FILENO, SCRATCH_OUTPUT, flags, 0600);
 	posix_spawn_file_actions_addopen(&files, STDERR_FILENO, ERRORS, flags, 0600);

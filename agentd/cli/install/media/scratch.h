@@ -8,16 +8,17 @@
 
 #include "base/buf.h"
 #include "base/err.h"
+#include "base/temp.h"
 
 #include <signal.h>
 
 struct scratch {
-	char folder[512]; /* "": not open */
+	struct temp directory;
 	sigset_t held, before;
 };
 
 struct scratch_path {
-	char text[1024];
+	char text[2048];
 };
 
 /* Makes the folder in $TMPDIR, or in /var/tmp. */

@@ -1,0 +1,172 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * The process of a task. It takes on its caller's user, directory, environment and input, and runs
+ * the subcommand. Its standard input is the agent's JSON, and its standard output the task's result. */
+#include "worker.h"
+
+#include "base/mem.h"
+#include "base/wire.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <grp.h>
+#include <pwd.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#define HELLO_S 30
+
+/* Out of the way of the follower's descriptors, which keep their numbers. */
+static int move_up(int fd)
+{
+	int moved = fcntl(fd, F_DUPFD_CLOEXEC, FRAME_FD_END);
+
+	if (fd >= 0)
+		close(fd);
+	return moved;
+}
+
+static int fail(struct err *ret_err, const char *what)
+{
+	return err_set(ret_err, -EIO, "%s: %s", what, strerror(errno));
+}
+
+static int meet_follower(struct worker *w, const json_t *job, struct frame *ret_hello,
+			 struct err *ret_err)
+{
+	const struct timeval limit = { .tv_sec = HELLO_S }, none = { 0 };
+	struct sockaddr_un address;
+	socklen_t len = frame_address(cli_str(job, "follower"), &address);
+
+	w->follower = move_up(socket(AF_UNIX, SOCK_STREAM, 0));
+	setsockopt(w->follower, SOL_SOCKET, SO_RCVTIMEO, &limit, sizeof(limit));
+	if (connect(w->follower, (struct sockaddr *)&address, len) < 0 ||
+	    frame_peer(w->follower) != cli_int(job, "uid") ||
+	    !frame_receive(w->follower, ret_hello) || !ret_hello->n_fds)
+		return err_set(ret_err, -EIO, "the command was ended before its task began");
+	setsockopt(w->follower, SOL_SOCKET, SO_RCVTIMEO, &none, sizeof(none));
+	for (size_t i = 0; i < ret_hello->n_fds; i++)
+		ret_hello->fds[i] = move_up(ret_hello->fds[i]);
+	return 0;
+}
+
+static int become_caller(const json_t *job, struct err *ret_err)
+{
+	uid_t uid = (uid_t)cli_int(job, "uid");
+	gid_t gid = (gid_t)cli_int(job, "gid");
+	const struct passwd *account;
+
+	if (uid == geteuid())
+		return 0;
+	account = getpwuid(uid);
+	if ((account ? initgroups(account->pw_name, gid) : setgroups(0, NULL)) < 0 ||
+	    setresgid(gid, gid, gid) < 0 || setresuid(uid, uid, uid) < 0)
+		return fail(ret_err, "cannot become the caller's user");
+	return 0;
+}
+
+static void take_environment(struct wire *w)
+{
+	clearenv();
+	while (wire_left(w) && !w->failed) {
+		_cleanup_(mem_freep) char *name = wire_str_dup(w, FRAME_MAX);
+		char *value = strchr(name, '=');
+
+		if (!value)
+			continue;
+		*value++ = '\0';
+		setenv(name, value, 0);
+	}
+}
+
+static void take_hello(const struct frame *hello, struct cli_io *io)
+{
+	struct wire w = wire_reader(hello->data.data, hello->data.len);
+
+	umask(wire_u16(&w));
+	io->in_tty = wire_u8(&w);
+	io->out_tty = wire_u8(&w);
+	for (size_t i = 1; i < hello->n_fds; i++) {
+		int number = wire_u8(&w);
+
+		if (number != STDOUT_FILENO && number != STDERR_FILENO)
+			dup2(hello->fds[i], number);
+	}
+	for (size_t i = 0; i < hello->n_fds; i++)
+		close(hello->fds[i]);
+	take_environment(&w);
+}
+
+/* A caller may stand in a directory that only root can enter, or on NFS in one that root cannot. */
+static int prepare(struct worker *w, const json_t *job, struct cli_io *io, struct err *ret_err)
+{
+	_cleanup_(frame_clear) struct frame hello = { 0 };
+	bool has_follower = *cli_str(job, "follower"), has_entered;
+	pid_t agent = getppid();
+
+	w->log = move_up(worker_log_open(cli_str(job, "logs"), cli_int(job, "id")));
+	if (has_follower && meet_follower(w, job, &hello, ret_err) < 0)
+		return -EIO;
+	has_entered = !has_follower || fchdir(hello.fds[0]) == 0;
+	if (become_caller(job, ret_err) < 0)
+		return -EIO;
+	if (!has_entered && fchdir(hello.fds[0]) < 0)
+		return fail(ret_err, "cannot enter the caller's directory");
+	if (prctl(PR_SET_PDEATHSIG, SIGKILL) < 0 || getppid() != agent)
+		return err_set(ret_err, -EIO, "the agent has exited");
+	if (has_follower)
+		take_hello(&hello, io);
+	return 0;
+}
+
+/* Only its own agent knows this process as the task's. */
+static enum reply_code connect_agent(void *ctx, const char *suffix, struct client *ret,
+				     struct err *ret_err)
+{
+	(void)suffix;
+	return client_connect(((struct worker *)ctx)->socket, ret, ret_err);
+}
+
+static int run(const json_t *job, const struct cli_io *io)
+{
+	const json_t *words = json_object_get(json_object_get(job, "command"), "words");
+	size_t n = json_array_size(words);
+	_cleanup_(mem_freep) const char **argv = mem_alloc0((n + 2) * sizeof(*argv));
+
+	argv[0] = "domus";
+	for (size_t i = 0; i < n; i++)
+		argv[i + 1] = json_string_value(json_array_get(words, i)) ?: "";
+	return cli_main((int)n + 1, (char **)argv, io);
+}
+
+int worker_main(void)
+{
+	json_auto_t *job =
+		isatty(STDIN_FILENO) ? NULL : json_loadfd(STDIN_FILENO, 0, &(json_error_t){ 0 });
+	struct worker w = { .kind = task_kind_parse(cli_str(job, "kind")),
+			    .socket = cli_str(job, "socket"),
+			    .follower = -1 };
+	struct cli_io io = {
+		.connect = connect_agent, .connect_ctx = &w, .worker = &w, .is_outermost = true
+	};
+	struct err err;
+	int code;
+
+	if (!cli_int(job, "id")) {
+		fputs("domus: only an agent runs " PROTO_TASK_OPTION "; see domus-task(7)\n",
+		      stderr);
+		return EXIT_USAGE;
+	}
+	if (prepare(&w, job, &io, &err) < 0) {
+		fputs(err.text, stdout);
+		return 1;
+	}
+	worker_streams_open(&w, &io);
+	code = run(job, &io);
+	worker_streams_close(&w, &io, code);
+	fputs(w.result, stdout);
+	return code;
+}

@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Methods that show tasks and their logs. */
+#include "api_priv.h"
+
+#include "base/mem.h"
+#include "policy/events.h"
+#include "policy/task.h"
+#include "policy/text.h"
+#include "runner/runner.h"
+
+#include <stdlib.h>
+
+#define LOG_WAIT_MS 15000
+#define BUSY        "too many logs are being read; try again"
+
+static void object_json(struct jsonw *j, const char *key, const struct task_object *o)
+{
+	jsonw_key(j, key);
+	if (o->type == OBJECT_NONE) {
+		jsonw_null(j);
+		return;
+	}
+	jsonw_object(j);
+	jsonw_kv_str(j, "name", o->name);
+	jsonw_kv_str(j, "pool", o->pool[0] ? o->pool : NULL);
+	jsonw_kv_str(j, "type", object_type_text(o->type));
+	jsonw_object_end(j);
+}
+
+static void progress_json(struct jsonw *j, const struct volume *v)
+{
+	jsonw_key(j, "progress");
+	if (!v) {
+		jsonw_null(j);
+		return;
+	}
+	jsonw_object(j);
+	jsonw_kv_str(j, "name", v->name);
+	jsonw_kv_u64(j, "per_cent", v->per_cent);
+	jsonw_kv_str(j, "pool", v->pool);
+	jsonw_kv_u64(j, "size", v->size);
+	jsonw_object_end(j);
+}
+
+static void leftovers_json(struct jsonw *j, const struct task *t)
+{
+	jsonw_key(j, "leftovers");
+	jsonw_array(j);
+	for (size_t i = 0; t->state != TASK_RUNNING && i < t->volumes.n; i++)
+		jsonw_str(j, SAY(t->volumes.v[i].pool, "/", t->volumes.v[i].name));
+	jsonw_array_end(j);
+}
+
+static void task_json(struct jsonw *j, const struct model *m, const struct task *t)
+{
+	bool has_ended = t->state != TASK_RUNNING;
+
+	jsonw_object(j);
+	actor_json(j, m, &t->actor);
+	jsonw_kv_i64(j, "began_us", t->began_us);
+	jsonw_kv_str(j, "cancelled_by", t->cancelled_by[0] ? t->cancelled_by : NULL);
+	jsonw_kv_bool(j, "cleaning", has_ended && task_has_leftovers(t));
+	jsonw_kv_i64(j, "ended_us", t->ended_us);
+	jsonw_key(j, "exit_code");
+	if (has_ended)
+		jsonw_u64(j, t->exit_code ?: t->state != TASK_DONE);
+	else
+		jsonw_null(j);
+	jsonw_kv_u64(j, "id", t->id);
+	jsonw_kv_str(j, "kind", task_kind_text(t->kind));
+	leftovers_json(j, t);
+	api_node_json(j, "node", m, t->node);
+	object_json(j, "object", &t->object);
+	object_json(j, "part", &t->part);
+	progress_json(j, task_volume_in_work(m, t));
+	jsonw_kv_str(j, "result", t->result[0] ? notice_sentence(notice_load(t->result)).text : "");
+	jsonw_kv_str(j, "state", task_state_text(t->state));
+	jsonw_object_end(j);
+}
+
+void api_task_show(void *ctx, struct call *call)
+{
+	const struct task *t = api_task(ctx, call);
+
+	if (!t)
+		return;
+	task_json(call_result(call), engine_model(((struct api *)ctx)->engine), t);
+	call_answer(call);
+}
+
+static int by_id(const void *a, const void *b)
+{
+	uint64_t first = (*(const struct task *const *)a)->id,
+		 second = (*(const struct task *const *)b)->id;
+
+	return (first > second) - (first < second);
+}
+
+void api_task_list(void *ctx, struct call *call)
+{
+	const struct model *m = engine_model(((struct api *)ctx)->engine);
+	size_t max = call->params.max ?: SIZE_MAX;
+	struct jsonw *j = call_result(call);
+	VEC(const struct task *) all = { 0 };
+	const struct task *t;
+
+	vec_each(t, &m->tasks)
+		vec_push(&all, t);
+	for (size_t i = m->past_tasks.n; i-- > 0 && max; max--)
+		vec_push(&all, &m->past_tasks.v[i]);
+	if (all.n)
+		qsort(all.v, all.n, sizeof(const struct task *), by_id);
+	jsonw_array(j);
+	for (size_t i = 0; i < all.n; i++)
+		task_json(j, m, all.v[i]);
+	jsonw_array_end(j);
+	vec_free(&all);
+	call_answer(call);
+}
+
+/* A full part may end inside a character, which then begins the next part. */
+static size_t whole_characters(const char *text, size_t len)
+{
+	size_t end = len;
+
+	if (len < PROTO_LOG_PART)
+		return len;
+	while (end > len - 3 && (text[end - 1] & 0xc0) == 0x80)
+		end--;
+	return text[end - 1] & 0x80 ? end - 1 : len;
+}
+
+static void answer_log(void *ctx, int code, const char *text, size_t len)
+{
+	size_t taken = whole_characters(text, len);
+	_cleanup_(mem_freep) char *part = mem_strndup(text, taken);
+	struct call *call = ctx;
+	struct jsonw *j;
+
+	if (code) {
+		call_fail(call, reply_code_of_errno(code), "%s",
+			  code == -ENOENT ? "its node does not have the log of this task" : BUSY);
+		return;
+	}
+	j = call_result(call);
+	jsonw_object(j);
+	jsonw_kv_bool(j, "more", len == PROTO_LOG_PART);
+	jsonw_kv_u64(j, "next", call->params.at + taken);
+	jsonw_kv_str(j, "text", part);
+	jsonw_object_end(j);
+	call_answer(call);
+}
+
+static void abandon_log(void *ctx, struct call *call)
+{
+	runner_forget(((struct api *)ctx)->runner, call);
+}
+
+static void log_late(void *ctx, struct call *call)
+{
+	abandon_log(ctx, call);
+	call_fail(call, REPLY_FAILED, "the node that has the log does not answer");
+}
+
+static int read_log(struct api *api, struct call *call, const struct task *t, struct err *ret_err)
+{
+	const struct model *m = engine_model(api->engine);
+	const struct node *n = model_node(m, t->node);
+
+	if (!t->node || !api->runner)
+		return err_set(ret_err, -EINVAL, "a task of kind %s has no log; see `domus events`",
+			       task_kind_text(t->kind));
+	if (!n || (n->id != api_own_node(api) && !node_online(n)))
+		return err_set(ret_err, -EINVAL, "the log is on %s, which is not online",
+			       model_node_name(m, t->node));
+	if (runner_read_log(api->runner, t, call->params.at, answer_log, call) < 0)
+		return err_set(ret_err, -EBUSY, BUSY);
+	return 0;
+}
+
+void api_task_log(void *ctx, struct call *call)
+{
+	const struct task *t = api_task(ctx, call);
+	struct err err;
+
+	if (!t)
+		return;
+	if (read_log(ctx, call, t, &err) < 0) {
+		call_fail_err(call, &err);
+		return;
+	}
+	call->abandon = abandon_log;
+	call_wait(call, LOG_WAIT_MS, log_late);
+}

@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Reads the log of a task on the node where it ran. A child does that, since a disk can hang.
+ * A question is the task's id and an offset. */
+#include "runner_priv.h"
+
+#include "base/mem.h"
+#include "base/wire.h"
+#include "policy/text.h"
+
+#include <stdlib.h>
+
+#define READERS_MAX 8
+#define READ_US     (10 * US_PER_S)
+
+_Static_assert(PROTO_LOG_PART <= SIDE_CALL_BYTES, "a part is one answer");
+
+struct log_reader {
+	struct runner *runner;
+	struct child *child;
+	struct side_caller from;
+};
+
+static void read_done(void *ctx, const struct child_end *end)
+{
+	_cleanup_(mem_freep) struct log_reader *reader = ctx;
+
+	vec_drop(&reader->runner->readers, reader);
+	side_answer(&reader->runner->calls, reader->from, end->status ? -ENOENT : 0, end->out,
+		    end->out_len);
+}
+
+static bool start_reader(void *ctx, struct side_caller from, const char *data, size_t len)
+{
+	_cleanup_(mem_freep) struct log_reader *reader = mem_new(struct log_reader);
+	_cleanup_(buf_free) struct buf input = { 0 };
+	struct wire w = wire_reader(data, len);
+	uint64_t task = wire_u64(&w), offset = wire_u64(&w);
+	struct line skip = LINE("skip=", NUM(offset)), size = LINE("bs=", NUM(PROTO_LOG_PART));
+	const char *argv[] = { "/bin/dd", NULL, "iflag=skip_bytes", skip.text, size.text,
+			       "count=1", NULL };
+	const struct child_spec spec = { .argv = argv, .deadline_us = READ_US };
+	struct runner *r = ctx;
+	struct err err;
+
+	buf_printf(&input, "if=%s/%s" PROTO_LOG_SUFFIX, r->conf.logs, NUM(task));
+	argv[1] = input.data;
+	*reader = (struct log_reader){ .runner = r, .from = from };
+	if (r->readers.n == READERS_MAX ||
+	    r->conf.children.ops->spawn(r->conf.children.ctx, &spec, read_done, reader,
+					&reader->child, &err) < 0)
+		return false;
+	vec_push(&r->readers, TAKE_PTR(reader));
+	return true;
+}
+
+int runner_read_log(struct runner *r, const struct task *t, uint64_t offset, side_answer_fn *done,
+		    void *ctx)
+{
+	_cleanup_(buf_free) struct buf question = { 0 };
+
+	wire_put_u64(&question, t->id);
+	wire_put_u64(&question, offset);
+	return side_call(&r->calls, t->node, question.data, question.len, done, ctx);
+}
+
+void runner_forget(struct runner *r, const void *ctx)
+{
+	side_calls_forget(&r->calls, ctx);
+}
+
+static void on_message(void *ctx, uint32_t node, const void *data, size_t len)
+{
+	struct runner *r = ctx;
+
+	if (model_node(engine_model(r->conf.engine), node))
+		side_calls_take(&r->calls, node, data, len);
+}
+
+static uint32_t own_node(void *ctx)
+{
+	struct engine_status s;
+
+	engine_status(((struct runner *)ctx)->conf.engine, &s);
+	return s.node;
+}
+
+void logs_open(struct runner *r)
+{
+	r->calls = (struct side_calls){ .side = r->conf.side,
+					.question = SIDE_LOG_QUESTION,
+					.answer = SIDE_LOG_ANSWER,
+					.own_node = own_node,
+					.serve = start_reader,
+					.ctx = r };
+	env_random(&r->conf.env, &r->calls.ticket, sizeof(r->calls.ticket));
+	r->conf.side->message = on_message;
+	r->conf.side->ctx = r;
+}
+
+void logs_close(struct runner *r)
+{
+	r->conf.side->message = NULL;
+	for (size_t i = 0; i < r->readers.n; i++) {
+		r->conf.children.ops->cancel(r->conf.children.ctx, r->readers.v[i]->child);
+		free(r->readers.v[i]);
+	}
+	vec_free(&r->readers);
+	side_calls_free(&r->calls);
+}

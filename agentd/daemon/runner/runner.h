@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * Runs this node's tasks: one process of `domus` for each, whose end it reports to the ledger.
+ * It also reads their logs, on any node. No call blocks. */
+#ifndef DOMUS_RUNNER_RUNNER_H
+#define DOMUS_RUNNER_RUNNER_H
+
+#include "base/child.h"
+#include "cluster/side_call.h"
+#include "engine/engine.h"
+#include "proto/peer.h"
+
+/* All that it points to outlives the runner. */
+struct runner_conf {
+	struct env env;
+	struct children children;
+	struct engine *engine;
+	struct side *side;
+	struct id incarnation;
+	const char *program; /* domus */
+	const char *logs;    /* a directory, which the first task creates */
+	const char *socket;  /* the suffix of this agent's socket, or NULL */
+};
+
+struct runner;
+
+struct runner *runner_new(const struct runner_conf *conf);
+/* Kills the processes; the next agent reports their tasks as lost. Accepts NULL. */
+void runner_free(struct runner *r);
+
+struct id runner_incarnation(const struct runner *r);
+/* -EINVAL: a command of @caller cannot run as a task here, so the caller should run it itself. */
+int runner_check(const struct runner *r, const struct peer *caller, struct err *ret_err);
+/*
+ * Starts the process of task @id with @caller's user id and rights. @command is the parameter of
+ * task.submit as JSON, and @follower its socket or "". A failure ends the task.
+ */
+void runner_start(struct runner *r, uint64_t id, const struct peer *caller, const char *command,
+		  const char *follower);
+/* The model may have changed. */
+void runner_poll(struct runner *r);
+/* If process @pid is a task's: who has submitted it, with `task` set. Else NULL. */
+const struct peer *runner_caller_of(const struct runner *r, int pid);
+
+/* Reads up to PROTO_LOG_PART bytes from @offset on; as side_call. The answer -ENOENT: the node has no such log. */
+int runner_read_log(struct runner *r, const struct task *t, uint64_t offset, side_answer_fn *done,
+		    void *ctx);
+/* Nothing is called with @ctx any more. */
+void runner_forget(struct runner *r, const void *ctx);
+
+#endif

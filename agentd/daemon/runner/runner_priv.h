@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0
+ * What the files of the runner share. */
+#ifndef DOMUS_RUNNER_PRIV_H
+#define DOMUS_RUNNER_PRIV_H
+
+#include "runner.h"
+
+struct runner {
+	struct runner_conf conf;
+	VEC(struct process *) processes;
+	struct env_timer *look;
+	/* logs.c */
+	struct side_calls calls;
+	VEC(struct log_reader *) readers;
+};
+
+void logs_open(struct runner *r);
+void logs_close(struct runner *r);
+
+#endif

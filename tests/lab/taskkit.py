@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Starts, holds and interrupts tasks."""
+
+from __future__ import annotations
+
+import fcntl
+import os
+import signal
+import subprocess
+from contextlib import contextmanager, suppress
+from pathlib import Path
+from typing import Iterator
+
+from clusterkit import Cluster, cmdline
+from labkit import Node, wait_for
+
+WAYS = ("ctrl-c", "cancel", "command", "task", "agent", "node")
+
+
+@contextmanager
+def held(file: Path) -> Iterator[None]:
+    """Whoever opens @file waits meanwhile, for at most the kernel's lease-break-time."""
+    signal.signal(signal.SIGIO, signal.SIG_IGN)
+    with open(file, "r+b") as lease:
+        fcntl.fcntl(lease, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        yield
+
+
+def begin(node: Node, *words: str, **streams: object) -> subprocess.Popen:
+    """The process is `domus` itself."""
+    streams = {"stdin": subprocess.DEVNULL, "stdout": subprocess.PIPE, "stderr": subprocess.PIPE, **streams}
+    return subprocess.Popen(node.command("env", "--default-signal", "domus", *words), env=node.environment(), text=True, **streams)
+
+
+def workers(node: Node) -> list[int]:
+    """The processes of its tasks, without their children."""
+    agent = node.daemon_pid("agent")
+    return [pid for pid in map(int, Path(f"/proc/{agent}/task/{agent}/children").read_text().split()) if "--task" in cmdline(pid)]
+
+
+def open_tasks(cluster: Cluster) -> list[dict]:
+    """Those that run or are being cleaned up."""
+    return [task for task in cluster.ask("task", "list", "--current") if task["state"] == "running" or task["cleaning"]]
+
+
+def await_none(cluster: Cluster) -> None:
+    """Until no task is open."""
+    wait_for(lambda: not open_tasks(cluster), 90, "a task stays open", 0.05)
+
+
+def belongings(cluster: Cluster) -> dict[str, object]:
+    """All that a task could leave behind."""
+    pool = cluster.disk("any").parent
+    return {"guests": [guest["name"] for guest in cluster.ask("guest", "list", "--current")],
+            "volumes": [(volume["name"], volume["state"]) for volume in cluster.ask("volume", "list")],
+            "templates": [template["name"] for template in cluster.ask("template", "list")],
+            "files": sorted(path.name for path in pool.iterdir() if not path.name.startswith(".domus") or "stage" in path.name)}
+
+
+def strike(cluster: Cluster, node: Node, command: subprocess.Popen, way: str) -> None:
+    """Interrupts the task of @command in one of the WAYS. It may have ended already."""
+    if way in ("ctrl-c", "command"):
+        command.send_signal(signal.SIGINT if way == "ctrl-c" else signal.SIGKILL)
+    elif way == "cancel":
+        for task in open_tasks(cluster):
+            cluster.others(node.name)[0].exec("domus", "task", "cancel", str(task["id"]), "--no-wait", check=False)
+    elif way == "task":
+        for pid in workers(node):
+            with suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+    elif way == "agent":
+        node.agent("kill")
+        node.agent("start")
+    else:
+        node.crash()
