@@ -10,6 +10,9 @@ domus-helpers - programs that domus and domus-agentd start
 
 You may see these programs in a process list. Do not run them by hand: their arguments change between versions. Each must be in the directory of the program that starts it.
 
+*domus-audit*
+	Does all I/O on the audit log. See *domus-users*(7).
+
 *domus-dm*
 	Maps and unmaps the volumes of a volume group. See *domus-storage*(7).
 

@@ -96,6 +96,7 @@ struct command {
 	bool chain;			/* CMD_IMAGE_IMPORT: see struct volume_task */
 	bool only_new;			/* CMD_GUEST_DEFINE */
 	struct id key, key_sum;		/* of any kind: as in struct request_key; since level 9 */
+	struct id secret_sum;		/* CMD_TOKEN_CREATE: as in struct user_token */
 	uint64_t by_task;		/* of any kind: the task whose process requests it; since level 9 */
 	char *policy;			/* CMD_POLICY_SET: owned */
 };

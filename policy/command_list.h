@@ -356,3 +356,18 @@ COMMAND(TASK_CANCEL, task_cancel, "task-cancel", 9, "operation")
 COMMAND(TASK_END, task_end, "task-end", 9, "operation node ok size")
 /* policy; removes one thing that it has left behind */
 COMMAND(TASK_CLEAN, task_clean, "task-clean", 9, "operation")
+
+/* ---- users; detail: a role, text: groups or "all"; each "" for as it is, or as its user's ---- */
+
+/* people; ok: it is a Unix account, unless size is 0 */
+COMMAND(USER_SET, user_set, "user-set", 9, "name detail text only_new size ok")
+/* people */
+COMMAND(USER_DELETE, user_delete, "user-delete", 9, "name")
+/* people; from: its user; size: seconds until it expires */
+COMMAND(TOKEN_CREATE, token_create, "token-create", 9, "name from detail text size secret_sum")
+/* people */
+COMMAND(TOKEN_DELETE, token_delete, "token-delete", 9, "name from")
+/* people; detail: the group, or "none" */
+COMMAND(GUEST_GROUP, guest_group, "guest-group", 9, "name detail")
+/* people; text: a URL prefix or a program; ok: it is added, else removed */
+COMMAND(ALLOW, allow, "allow", 9, "text ok")

@@ -45,6 +45,22 @@ EVENT(ALERT_TEST_REQUESTED, "alert.test-requested", INFO,
 EVENT(ALERT_FAILED, "alert.failed", WARNING, "an alert for {recipient} failed on {node}: {error}",
       "recipient", "@node", "error")
 
+/* Users and their rights; the subject is the cluster, or the guest */
+EVENT(USER_CREATED, "user.created", INFO,
+      "created user {user} with role {role}[, limited to {groups}]", "user", "role", "groups",
+      "?unix")
+EVENT(USER_CHANGED, "user.changed", INFO, "user {user} has role {role}[, limited to {groups}]",
+      "user", "role", "groups", "?unix")
+EVENT(USER_DELETED, "user.deleted", INFO, "deleted user {user} and its tokens", "user")
+EVENT(TOKEN_CREATED, "token.created", INFO,
+      "created token {user}/{token} with role {role}[, limited to {groups}]", "user", "token",
+      "role", "groups")
+EVENT(TOKEN_DELETED, "token.deleted", INFO, "deleted token {user}/{token}", "user", "token")
+EVENT(GUEST_GROUPED, "guest.grouped", INFO, "joined group {group}", "group")
+EVENT(GUEST_UNGROUPED, "guest.ungrouped", INFO, "left its group")
+EVENT(ALLOW_ADDED, "allow.added", INFO, "others than root may name {path}", "path")
+EVENT(ALLOW_REMOVED, "allow.removed", INFO, "only root may name {path} again", "path")
+
 /* Tasks with a process; the subject is the cluster, or what the task has left behind */
 EVENT(TASK_STARTED, "task.started", INFO, "task {task} ({kind} {object}) started", "#task", "kind",
       "object")

@@ -18,6 +18,7 @@
 #include "policy/model/model_task.h"
 #include "policy/model/model_template.h"
 #include "policy/model/model_update.h"
+#include "policy/model/model_user.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -295,6 +296,8 @@ struct guest {
 	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */
 	struct downtime downtime;
 	enum recovery_state recovery;
+	char group[MODEL_NAME_MAX];	/* whose users may see it; "": none. Since level 9 */
+	uint64_t grouped;		/* index since which it has had this group and this name */
 	VEC(struct reason) reasons;	/* the newest last */
 };
 
@@ -628,6 +631,9 @@ struct model {
 	VEC(struct request_key) keys;	/* the newest last; since level 9 */
 	task_list tasks;		/* that run, or whose leftovers are being removed; the newest last; since level 9 */
 	task_list past_tasks;		/* in the order in which they left @tasks */
+	VEC(struct user) users;		/* since level 9, as are the next two */
+	VEC(struct user_token) tokens;
+	VEC(struct allowed) allowed;
 	VEC(struct recipient) recipients;	/* of alerts; since level 7 */
 	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
 	uint64_t index;			/* of the last entry applied */

@@ -18,9 +18,8 @@ Run it on any node: results cover the whole cluster, and each request is execute
 The cluster's state is stored in the ledger (the replicated cluster database). A node without quorum refuses requests, and shows its last known
 state with a warning. Output ends with the index of the last change that the node knows. Of two results, the one with the higher index is newer.
 
-Root and members of the group *domus* may run *domus*. A member can stop, migrate and destroy every guest, and can terminate an agent, so add only
-trusted users. Anything that could read files or run code on the nodes requires root: images, new pools, adopted volumes, fence devices, guests
-with a *kernel* from the host, and *ledger export*.
+Root, members of the group *domus*, and users with a role or a token may run *domus*; see *domus-users*(7). A member of that group can stop, migrate and destroy every guest,
+and can terminate an agent, so add only trusted accounts. Anything that could read files or run code on the nodes requires root.
 
 Text files must be UTF-8, with or without a byte order mark, and may have any line endings. UTF-16 is refused. Error messages point out a
 no-break space, long dash or curly quote that replaces the ASCII character.
@@ -164,6 +163,29 @@ Options may appear anywhere after _COMMAND_.
 
 *task cancel* _ID_ [*--no-wait*]
 	Cancel the task, and wait for its end.
+
+# USERS AND AUDIT
+
+*domus-users*(7) explains roles, groups, tokens and the audit log. The variables *DOMUS_TOKEN* and *DOMUS_TOKEN_FILE* give a token.
+
+*user list*, *user whoami*
+	List all users, or show your own role and groups.
+
+*user create* _USER_ [*role=*_ROLE_] [*groups=*_GROUP_,...] [*unix=true*], *user set* _USER_ _KEY_=_VALUE_..., *user delete* _USER_
+	Create, change or delete a user. _ROLE_ is viewer (the default), user, operator or admin. *groups=* limits a viewer or a user to those guests, and *groups=all* ends the limit.
+	With *unix=true* the Unix account of that name is this user, on every node.
+
+*guest group* _GUEST_ _GROUP_|*none*
+	Put a guest into a group, or take it out.
+
+*token create* [_USER_/]_NAME_ [*role=*_ROLE_] [*groups=*_GROUP_,...] [*expires=*_TIME_], *token list*, *token delete* [_USER_/]_NAME_
+	Print a new token, list tokens, or revoke one. _USER_ is by default yourself; root has to name one.
+
+*allow add* _URL_/|_PROGRAM_, *allow remove* _URL_/|_PROGRAM_, *allow list*
+	Manage the URL prefixes and programs that others than root may name. Only root changes the list.
+
+*audit* [*--since* _TIME_] [*--until* _TIME_] [*--user* _NAME_] [*--guest* _GUEST_] [*--node* _NODE_] [*--refused*]
+	Show the audit log of all nodes, newest last: the last 50 records, or all since _TIME_, which is written as for *events*. *--refused* shows only requests that did not succeed.
 
 # SITE DIRECTORY
 
@@ -422,8 +444,8 @@ See *domus-template*(7). _TEMPLATE_ without a version means the current version.
 
 # CONSOLE, SCREEN AND RESOURCE USAGE
 
-*console*, *vnc*, *screenshot* and *send-key* work on every node, for root and members of the group *domus*. An agent that was started before
-the group existed must be restarted to admit its members.
+*console*, *vnc*, *screenshot* and *send-key* work on every node, for the role *user* and above. An agent that was started before
+the group *domus* existed must be restarted to admit its members.
 
 For a guest on another node, these subcommands run *ssh* _NODE_ *domus* ... as the caller; the agents open no port.
 _NODE_ is the node's name in the cluster, which *ssh_config*(5) can map to an address and a user. The variable *DOMUS_SSH* replaces the ssh command, as in

@@ -5,6 +5,7 @@
 
 #include "cli/guest/definition.h"
 #include "cli/task/task.h"
+#include "upload.h"
 
 #include <signal.h>
 #include <string.h>
@@ -166,6 +167,11 @@ int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *pa
 
 	STRCPY(v.pool, cli_str(params, "pool"));
 	STRCPY(v.name, cli_str(params, "name"));
+	ret = method == METHOD_IMAGE_IMPORT ? upload_if_needed(cli, params) : 0;
+	if (ret) {
+		json_decref(params);
+		return ret;
+	}
 	mask_endings(SIG_BLOCK);
 	ret = order_placed(cli, made, method, params);
 	if (ret == 0) {

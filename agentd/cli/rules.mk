@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 ROOMS += cli
 cli.dir := agentd/cli
-cli.inner := backup cluster console fence guest import install node plan site task template volume
+cli.inner := backup cluster console fence guest import install node plan site task template user volume
 cli.may := base policy hypervisor spec proto outline client backup formats media xen
 cli.links := qemu
 cli.pkg := jansson libcrypto
@@ -15,4 +15,4 @@ domus.main := agentd/cli/main.c
 domus.may := base policy hypervisor spec proto outline client cli
 domus.install := bin
 MANUALS += agentd/cli/domus.8.scd agentd/cli/install/install.7.scd agentd/cli/site/site.5.scd agentd/cli/template/template.7.scd
-MANUALS += agentd/cli/cluster/cluster.7.scd agentd/cli/task/task.7.scd
+MANUALS += agentd/cli/cluster/cluster.7.scd agentd/cli/task/task.7.scd agentd/cli/user/users.7.scd

@@ -25,12 +25,19 @@ void reply_clear(struct reply *r)
 	*r = (struct reply){ 0 };
 }
 
-static char *request_text(int64_t id, enum method method, json_t *params)
+static char *request_text(struct client *c, enum method method, json_t *params)
 {
-	json_t *root = json_pack("{s:I, s:s, s:o}", "id", (json_int_t)id, "method",
+	json_t *root = json_pack("{s:I, s:s, s:o}", "id", (json_int_t)++c->last_id, "method",
 				 method_text(method), "params", params ? params : json_object());
-	char *text = root ? json_dumps(root, JSON_COMPACT) : NULL;
+	const char *const caller[][2] = { { "token", c->token },
+					  { "sudo_user", c->sudo_user },
+					  { "from", c->from } };
+	char *text;
 
+	for (size_t i = 0; i < ARRAY_SIZE(caller); i++)
+		if (*caller[i][1])
+			json_object_set_new(root, caller[i][0], json_string(caller[i][1]));
+	text = root ? json_dumps(root, JSON_COMPACT) : NULL;
 	if (!text)
 		abort();
 	json_decref(root);
@@ -107,7 +114,7 @@ enum reply_code client_call(struct client *c, enum method method, json_t *params
 	int r;
 
 	*ret = (struct reply){ 0 };
-	text = request_text(++c->last_id, method, params);
+	text = request_text(c, method, params);
 	if (strlen(text) > PROTO_REQUEST_MAX)
 		return set(ret, REPLY_BAD_REQUEST, "the request is longer than 128 KiB");
 	r = c->ops->exchange(c->ctx, text, strlen(text), TIMEOUT_MS + (int)wait_ms, &reply, &err);

@@ -22,17 +22,20 @@ struct client_ops {
 	int (*exchange)(void *ctx, const char *request, size_t len, int timeout_ms,
 			struct buf *ret_reply, struct err *ret_err);
 	void (*close)(void *ctx);
+	/* The descriptor that came with the last reply, which the caller then owns; or -1. May be NULL. */
+	int (*take_fd)(void *ctx);
 };
 
 struct client {
 	const struct client_ops *ops;
 	void *ctx;
 	int64_t last_id;	/* of the last request */
+	char token[96], sudo_user[64], from[64];	/* each request says these, unless they are "" */
 };
 
 /*
  * Connects to the agent of this host (or network namespace). @suffix: NULL, or which one of
- * several. REPLY_NO_AGENT or REPLY_DENIED with a sentence that says what to do.
+ * several. The token is that of DOMUS_TOKEN or DOMUS_TOKEN_FILE. REPLY_NO_AGENT or REPLY_DENIED with a sentence that says what to do.
  */
 enum reply_code client_connect(const char *suffix, struct client *ret, struct err *ret_err);
 void client_close(struct client *c);

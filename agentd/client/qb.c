@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The transport to a real agent: libqb's client. */
-#include "client.h"
+#include "stream.h"
 
 #include "base/mem.h"
 
@@ -149,18 +149,12 @@ static bool is_agent(qb_ipcc_connection_t *c, const char *service, struct err *r
 	return false;
 }
 
-enum reply_code client_connect(const char *suffix, struct client *ret, struct err *ret_err)
+enum reply_code qb_connect(const char *service, struct client *ret, struct err *ret_err)
 {
 	static const struct client_ops ops = { .exchange = exchange, .close = qb_close };
-	char service[PROTO_SERVICE_SIZE];
 	qb_ipcc_connection_t *c;
 	struct qb_client *q;
 
-	if (proto_service_name(suffix, service) < 0) {
-		err_set(ret_err, -EINVAL, "socket: up to %d letters, digits, '.', '_' and '-'",
-			PROTO_SUFFIX_MAX);
-		return REPLY_BAD_REQUEST;
-	}
 	c = connect_patiently(service);
 	if (!c)
 		return not_connected(errno ? errno : ECONNREFUSED, service, ret_err);

@@ -33,10 +33,20 @@ enum side_kind {
 	SIDE_INFO_RECORDS,
 	SIDE_LOG_QUESTION,
 	SIDE_LOG_ANSWER,
+	SIDE_AUDIT_RECORD,
+	SIDE_AUDIT_QUESTION,
+	SIDE_AUDIT_ANSWER,
 };
 
 /* The users of SIDE_GROUP share one connection, since each one to corosync takes 3 MiB of buffers. */
-enum side_user { SIDE_FOR_METER, SIDE_FOR_HISTORY, SIDE_FOR_INFO, SIDE_FOR_LOGS, SIDE_USER_MAX };
+enum side_user {
+	SIDE_FOR_METER,
+	SIDE_FOR_HISTORY,
+	SIDE_FOR_INFO,
+	SIDE_FOR_LOGS,
+	SIDE_FOR_AUDIT,
+	SIDE_USER_MAX
+};
 struct side_share {
 	struct side_branch {
 		struct side side;

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The API's table of methods, and what all of them need: orders, look-ups, the stamp. */
 #include "api_priv.h"
+#include "rights.h"
 
 #include "base/mem.h"
 #include "runner/runner.h"
 
 #include <inttypes.h>
+#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -74,20 +76,68 @@ static int answered(void *ctx, uint64_t ticket, struct err *ret_err)
 	return engine_answered(api->engine, ticket, ret_err);
 }
 
+int api_authenticate(struct api *api, struct peer *peer, struct err *ret_err)
+{
+	struct engine_status s = { 0 };
+
+	if (!id_is_none(&peer->token_sum))
+		engine_status(api->engine, &s);
+	return rights_identify(engine_model(api->engine), s.clock_us, peer, ret_err);
+}
+
+/* A task keeps the credential with which it was submitted. Only root's word about sudo means anything. */
+static int authenticate(void *ctx, struct call *call, struct err *ret_err)
+{
+	const json_t *root = call->request.root, *token = json_object_get(root, "token");
+	struct peer *peer = &call->peer;
+
+	if (!peer->task && token)
+		peer->token_sum = rights_token_sum(json_string_value(token) ?: "");
+	if (!peer->task && peer->uid == 0)
+		STRCPY(peer->sudo_user, json_string_value(json_object_get(root, "sudo_user")) ?: "");
+	if (!peer->task)
+		STRCPY(peer->from, json_string_value(json_object_get(root, "from")) ?: "");
+	return api_authenticate(ctx, peer, ret_err);
+}
+
+/* A node in a minority hears of no revocation, so there the ledger's users may only read. */
+static int permit(void *ctx, const struct call *call, struct err *ret_err)
+{
+	const struct peer *peer = &call->peer;
+	enum role needed = method_role(call->request.method);
+	struct api *api = ctx;
+	struct engine_status s;
+
+	if (rights_check(engine_model(api->engine), call, ret_err) < 0)
+		return ret_err->code;
+	if (needed == ROLE_READ || (!peer->token[0] && peer->host_role >= needed))
+		return 0;
+	engine_status(api->engine, &s);
+	return s.current ? 0 : err_set(ret_err, -EAGAIN, "%s", s.why_not);
+}
+
+static void finish(void *ctx, const struct call *call, enum reply_code code, struct buf *out)
+{
+	api_audit_call(ctx, call, code);
+	if (out)
+		rights_redact(&call->peer, out);
+}
+
 static void engine_changed(void *ctx)
 {
 	struct api *api = ctx;
 
 	dispatch_poll(api->dispatch);
-	if (api->runner)
-		runner_poll(api->runner);
+	api_consoles_check(api);
+	if (api->services.runner)
+		runner_poll(api->services.runner);
 }
 
 struct api *api_new(const struct env *env, struct engine *engine, api_reply_fn *reply_fn, void *ctx)
 {
 	static const struct dispatch_ops ops = {
 		.stamp = stamp, .reply = reply, .ask = ask, .answered = answered,
-		.answer_first = api_answer_repeated
+		.authenticate = authenticate, .permit = permit, .finish = finish, .answer_first = api_answer_repeated
 	};
 	struct api *api = mem_new(struct api);
 
@@ -104,6 +154,11 @@ void api_connect(struct api *api, struct side *side, struct service *repositorie
 	meter_connect(api->meter, side);
 }
 
+void api_connect_callers(struct api *api, const struct api_services *services)
+{
+	api->services = *services;
+}
+
 void api_free(struct api *api)
 {
 	if (!api)
@@ -112,6 +167,8 @@ void api_free(struct api *api)
 	dispatch_free(api->dispatch);
 	engine_abandon(api->engine, api);
 	api_ledger_gone(api, NULL);
+	api_consoles_gone(api, NULL);
+	api_uploads_gone(api, NULL);
 	vec_free(&api->checking);
 	api_fence_gone(api);
 	api_visitors_free(api);
@@ -121,7 +178,7 @@ void api_free(struct api *api)
 
 void api_identify(struct api *api, struct peer *peer)
 {
-	const struct peer *caller = api->runner ? runner_caller_of(api->runner, peer->pid) : NULL;
+	const struct peer *caller = api->services.runner ? runner_caller_of(api->services.runner, peer->pid) : NULL;
 
 	if (caller)
 		*peer = *caller;
@@ -137,6 +194,8 @@ void api_gone(struct api *api, struct ipc_client *client)
 {
 	dispatch_gone(api->dispatch, client);
 	api_ledger_gone(api, client);
+	api_consoles_gone(api, client);
+	api_uploads_gone(api, client);
 }
 
 struct command api_command(struct api *api, const struct call *call, enum command_kind kind)

@@ -24,9 +24,14 @@ void api_connect(struct api *api, struct side *side, struct service *repositorie
 struct recorder;
 struct inventory;
 void api_connect_records(struct api *api, struct recorder *recorder, struct inventory *inventory);
-/* Without one no task can be submitted. It outlives the API. */
-struct runner;
-void api_connect_runner(struct api *api, struct runner *runner);
+/* What acts for callers. All outlive the API, and each may be NULL. */
+struct api_services {
+	struct runner *runner;
+	struct auditor *auditor;
+	const char *uploads;	/* a directory in memory, which the API creates */
+	bool (*attach)(void *ctx, struct ipc_client *client, int fd);	/* as stream_attach, with the context of replies */
+};
+void api_connect_callers(struct api *api, const struct api_services *services);
 void api_free(struct api *api);	/* abandons waiting requests, unanswered. Accepts NULL */
 
 /* As ipc_ops.identify. */

@@ -3,7 +3,25 @@
 #include "api_priv.h"
 
 #include "alert/letter.h"
+#include "base/url.h"
 #include "policy/text.h"
+#include "policy/user.h"
+
+/* The further parameters of mail and webhook name a host's program or file, or a header. */
+static bool is_allowed(const struct model *m, const struct recipient *r)
+{
+	bool is_mail = !strcmp(r->program, "mail");
+	const struct fence_conf_param *p;
+
+	if (!is_mail && strcmp(r->program, "webhook") != 0)
+		return allowed_has(m, r->program);
+	vec_each(p, &r->params)
+		if (is_mail ? strcmp(p->key, "to") != 0 && strcmp(p->key, "from") != 0
+			    : strcmp(p->key, "url") != 0 || !url_ok(p->value) ||
+				      !allowed_has(m, p->value))
+			return false;
+	return true;
+}
 
 void api_alert_set(void *ctx, struct call *call)
 {
@@ -16,6 +34,14 @@ void api_alert_set(void *ctx, struct call *call)
 	STRCPY(c.text, call->params.path);
 	STRCPY(r.program, c.text);
 	r.params = c.params;
+	if (call->peer.role < ROLE_ROOT &&
+	    !is_allowed(engine_model(((struct api *)ctx)->engine), &r)) {
+		command_free(&c);
+		call_fail(call, REPLY_DENIED,
+			  "permission denied: others than root may give to= and from= of mail, and "
+			  "a url= or a program of `domus allow list`");
+		return;
+	}
 	if (letter_check(&r, &err) == 0) {
 		api_order(ctx, call, &c);
 		return;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that change volumes which are there, copy them, and make images of them or them of images. */
 #include "api_priv.h"
+#include "rights.h"
 #include "placement.h"
 
 #include "base/mem.h"
@@ -76,6 +77,25 @@ static bool can_import(struct api *api, struct call *call, const struct command 
 	return false;
 }
 
+/* Replaces the name of an upload by its file. False: the call is answered. */
+static bool may_read(struct api *api, struct call *call, struct command *c)
+{
+	const char *upload = call->params.upload ? api_upload_take(api, call) : NULL;
+
+	if (upload) {
+		STRCPY(c->text, upload);
+		return true;
+	}
+	if (call->params.upload)
+		call_fail(call, REPLY_REFUSED, "image: nothing was uploaded on this connection");
+	else if (call->peer.role < ROLE_ROOT && !(url_is(c->text) && allowed_has(engine_model(api->engine), c->text)))
+		call_fail(call, REPLY_DENIED, "permission denied: only root may import %s; see `domus allow list`",
+			  url_is(c->text) ? "from this URL" : "a file of this host");
+	else
+		return true;
+	return false;
+}
+
 /* The file is the asked node's: only that one can read or write it. */
 static void order_image(struct api *api, struct call *call, enum command_kind kind)
 {
@@ -102,7 +122,7 @@ static void order_image(struct api *api, struct call *call, enum command_kind ki
 	c.medium = kind == CMD_IMAGE_IMPORT && is_iso(api, &c);
 	if (c.medium)
 		STRCPY(c.format, "raw");
-	if (kind != CMD_IMAGE_IMPORT || can_import(api, call, &c))
+	if (kind != CMD_IMAGE_IMPORT || (may_read(api, call, &c) && can_import(api, call, &c)))
 		api_order(api, call, &c);
 }
 

@@ -201,6 +201,7 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 	api_alert_alarms(engine_model(api->engine), j);
 	api_copies_alarms(engine_model(api->engine), j);
 	api_update_alarms(engine_model(api->engine), j);
+	api_audit_alarms(api, j);
 	pool_alarms(engine_model(api->engine), j);
 	api_sites_alarms(engine_model(api->engine), j);
 	jsonw_array_end(j);
@@ -221,7 +222,7 @@ void api_status(void *ctx, struct call *call)
 	api_alarms_json(api, j);
 	ledger_json(api, &s, j);
 	jsonw_key(j, "guests");
-	api_guests_json(api, call->params.usage, j);
+	api_guests_json(api, call, j);
 	jsonw_key(j, "nodes");
 	api_nodes_json(api, j);
 	jsonw_key(j, "operations");

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods about what has happened: events, waiting for the next, why a guest is where it is. */
 #include "api_priv.h"
+#include "rights.h"
 
 #include "base/mem.h"
 #include "policy/events.h"
@@ -70,34 +71,37 @@ static void event_json(const struct model *m, const struct event *ev, struct jso
 	jsonw_object_end(j);
 }
 
-/* After @after, the oldest first, at most @max; without @after the newest @max. */
-static void events_json(const struct model *m, uint64_t after, size_t max, struct jsonw *j)
+/* The place of the oldest among the newest @max events that @peer sees. */
+static size_t newest(const struct model *m, const struct peer *peer, size_t max)
 {
-	size_t i = 0, n = m->events.n;
-	uint64_t last;
+	size_t i = m->events.n;
 
-	if (after == PARAMS_NOT_GIVEN)
-		i = n > max ? n - max : 0;
-	else
-		i = events_after(m, after);
-	if (n - i > max)
-		n = i + max;
-	last = i < n ? m->events.v[n - 1].seq : last_event(m);
+	while (i > 0 && max > 0)
+		max -= rights_see_event(m, peer, &m->events.v[--i]);
+	return i;
+}
+
+/* After `after`, the oldest first, at most `max`; without `after` the newest `max`. */
+static void answer_events(struct api *api, struct call *call)
+{
+	const struct model *m = engine_model(api->engine);
+	size_t max = call->params.max ?: EVENTS_USUAL;
+	size_t i = call->params.after == PARAMS_NOT_GIVEN ? newest(m, &call->peer, max)
+							  : events_after(m, call->params.after);
+	struct jsonw *j = call_result(call);
+
 	jsonw_object(j);
 	jsonw_key(j, "events");
 	jsonw_array(j);
-	for (; i < n; i++)
+	for (; i < m->events.n && max > 0; i++) {
+		if (!rights_see_event(m, &call->peer, &m->events.v[i]))
+			continue;
 		event_json(m, &m->events.v[i], j);
+		max--;
+	}
 	jsonw_array_end(j);
-	jsonw_kv_u64(j, "last", last);
+	jsonw_kv_u64(j, "last", i ? m->events.v[i - 1].seq : last_event(m));
 	jsonw_object_end(j);
-}
-
-static void answer_events(struct api *api, struct call *call)
-{
-	uint64_t max = call->params.max ? call->params.max : EVENTS_USUAL;
-
-	events_json(engine_model(api->engine), call->params.after, (size_t)max, call_result(call));
 	call_answer(call);
 }
 

@@ -140,33 +140,3 @@ void api_guest_clear(void *ctx, struct call *call)
 	if (api_guest(ctx, call))
 		api_order(ctx, call, &c);
 }
-
-void api_guest_console(void *ctx, struct call *call)
-{
-	struct api *api = ctx;
-	const struct guest *g = api_guest(api, call);
-	struct domain_info info;
-	bool here;
-	struct jsonw *j;
-
-	if (!g)
-		return;
-	if (!g->owner.node) {
-		call_fail(call, REPLY_REFUSED, "%s is %s: it has no console now", g->name,
-			  guest_state_text(g->state));
-		return;
-	}
-	here = engine_domain(api->engine, g->name, &info) == 0;
-	if (here && !info.serial[0]) {
-		call_fail(call, REPLY_REFUSED, "%s has no serial console", g->name);
-		return;
-	}
-	j = call_result(call);
-	jsonw_object(j);
-	jsonw_kv_bool(j, "here", here);
-	api_node_json(j, "node", engine_model(api->engine), g->owner.node);
-	jsonw_kv_str(j, "path", here ? info.serial : NULL);
-	jsonw_kv_str(j, "vnc", here && info.vnc[0] ? info.vnc : NULL);
-	jsonw_object_end(j);
-	call_answer(call);
-}

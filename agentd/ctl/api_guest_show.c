@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that show guests. */
 #include "api_priv.h"
+#include "rights.h"
 #include "policy/events.h"
 #include "policy/guard.h"
 #include "definitions.h"
@@ -92,6 +93,8 @@ static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_kv_i64(j, "drains_again_us", ha_drains_again(g) ? g->move_retry_us : 0);
 	if (guard_lacks_locks(g))
 		jsonw_kv_bool(j, "image_locks", false);
+	if (g->group[0])
+		jsonw_kv_str(j, "group", g->group);
 	api_installation_json(j, g);
 	jsonw_kv_u64(j, "memory_max_mib", g->memory_mib);
 	jsonw_kv_u64(j, "memory_mib", g->balloon_mib ?: g->memory_mib);
@@ -165,18 +168,20 @@ static void domain_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_object_end(j);
 }
 
-static void guests_json(struct api *api, bool usage, bool info, struct jsonw *j)
+static void guests_json(struct api *api, const struct call *call, bool info, struct jsonw *j)
 {
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
 	jsonw_array(j);
 	while ((g = map_next(engine_model(api->engine)->guests, &it))) {
+		if (!rights_see_guest(&call->peer, g))
+			continue;
 		jsonw_object(j);
 		brief_json(api, g, j);
 		if (info)
 			api_info_json(api, g, j);
-		if (usage) {
+		if (call->params.usage) {
 			jsonw_key(j, "usage");
 			meter_json(api->meter, g, j);
 		}
@@ -185,16 +190,16 @@ static void guests_json(struct api *api, bool usage, bool info, struct jsonw *j)
 	jsonw_array_end(j);
 }
 
-void api_guests_json(struct api *api, bool usage, struct jsonw *j)
+void api_guests_json(struct api *api, const struct call *call, struct jsonw *j)
 {
-	guests_json(api, usage, false, j);
+	guests_json(api, call, false, j);
 }
 
 void api_guest_list(void *ctx, struct call *call)
 {
 	if (api_await_usage(ctx, call))
 		return;
-	guests_json(ctx, call->params.usage, true, call_result(call));
+	guests_json(ctx, call, true, call_result(call));
 	call_answer(call);
 }
 
@@ -207,7 +212,7 @@ static bool is_tied(const struct rules *rules, const struct guest *g)
 }
 
 /* The guests that a person's order would migrate with @g. */
-static void company_json(const struct model *m, const struct guest *g, struct jsonw *j)
+static void company_json(const struct model *m, const struct peer *peer, const struct guest *g, struct jsonw *j)
 {
 	_cleanup_(planner_freep) struct planner *p = NULL;
 	guest_company all = { 0 };
@@ -218,7 +223,8 @@ static void company_json(const struct model *m, const struct guest *g, struct js
 	}
 	jsonw_array(j);
 	for (size_t i = 1; i < all.n; i++)
-		jsonw_str(j, all.v[i]->name);
+		if (rights_see_guest(peer, model_guest(m, all.v[i]->name)))
+			jsonw_str(j, all.v[i]->name);
 	jsonw_array_end(j);
 	vec_free(&all);
 }
@@ -250,7 +256,7 @@ static void machine_json(const struct model *m, const struct guest *g, struct js
 	jsonw_raw(j, g->next ? g->next->spec : "null");
 }
 
-static void whole_json(struct api *api, const struct guest *g, struct jsonw *j)
+static void whole_json(struct api *api, const struct peer *peer, const struct guest *g, struct jsonw *j)
 {
 	const struct model *m = engine_model(api->engine);
 
@@ -275,7 +281,7 @@ static void whole_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_raw(j, g->spec ? g->spec : "null");
 	jsonw_kv_u64(j, "stop_timeout_s", g->stop_timeout_s);
 	jsonw_key(j, "together");
-	company_json(m, g, j);
+	company_json(m, peer, g, j);
 	api_id_json(j, "uuid", &g->uuid);
 	jsonw_key(j, "volumes");
 	volumes_json(m, g, j);
@@ -288,7 +294,7 @@ void api_guest_show(void *ctx, struct call *call)
 
 	if (!g)
 		return;
-	whole_json(ctx, g, call_result(call));
+	whole_json(ctx, &call->peer, g, call_result(call));
 	call_answer(call);
 }
 
@@ -302,8 +308,8 @@ void api_guest_page(void *ctx, struct call *call)
 
 	jsonw_array(j);
 	while (n < PROTO_PAGE_GUESTS && (g = map_next(engine_model(api->engine)->guests, &it)))
-		if (strcmp(g->name, call->params.name) > 0) {
-			whole_json(api, g, j);
+		if (strcmp(g->name, call->params.name) > 0 && rights_see_guest(&call->peer, g)) {
+			whole_json(api, &call->peer, g, j);
 			n++;
 		}
 	jsonw_array_end(j);

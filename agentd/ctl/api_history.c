@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * What the agent records outside the ledger: the history of load, and the inside of guests. */
 #include "api_priv.h"
+#include "rights.h"
 
 #include "inventory/inventory.h"
 #include "recorder/recorder.h"
@@ -82,7 +83,8 @@ static void add_guests(const struct model *m, struct page *p)
 	const struct guest *g;
 
 	while ((g = map_next(m->guests, &it)))
-		page_add(p, series_of_guest(g));
+		if (rights_see_guest(&p->call->peer, g))
+			page_add(p, series_of_guest(g));
 }
 
 static void add_nodes(const struct model *m, struct page *p)
@@ -90,7 +92,7 @@ static void add_nodes(const struct model *m, struct page *p)
 	struct map_iter it = { 0 };
 	const struct node *n;
 
-	while ((n = map_next(m->nodes, &it)))
+	while (!rights_are_limited(&p->call->peer) && (n = map_next(m->nodes, &it)))
 		page_add(p, series_of_node(m, n));
 }
 
@@ -99,7 +101,7 @@ static void add_pools(const struct model *m, struct page *p)
 	struct map_iter it = { 0 };
 	const struct pool *pool;
 
-	while ((pool = map_next(m->pools, &it)))
+	while (!rights_are_limited(&p->call->peer) && (pool = map_next(m->pools, &it)))
 		page_add(p, series_of_pool(m, pool));
 }
 

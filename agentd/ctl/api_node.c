@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods about nodes. */
 #include "api_priv.h"
+#include "rights.h"
 #include "policy/node_capacity.h"
 #include "policy/offer.h"
 
@@ -137,7 +138,10 @@ void api_node_list(void *ctx, struct call *call)
 {
 	if (api_await_usage(ctx, call))
 		return;
-	nodes_json(ctx, call->params.usage ? NODE_WITH_USAGE : NODE_BRIEF, call_result(call));
+	if (rights_are_limited(&call->peer))
+		jsonw_raw(call_result(call), "[]");
+	else
+		nodes_json(ctx, call->params.usage ? NODE_WITH_USAGE : NODE_BRIEF, call_result(call));
 	call_answer(call);
 }
 

@@ -15,6 +15,34 @@ struct transfer {
 	struct buf import;
 };
 
+/* api_console.c: one that the agent has opened for a caller. */
+struct console {
+	const struct ipc_client *client;
+	struct peer peer;
+	char guest[MODEL_NAME_MAX];
+	int fd;
+};
+
+/* api_upload.c */
+struct upload {
+	const struct ipc_client *client;
+	char path[256];
+	uint64_t bytes;
+	bool is_whole;
+};
+
+/* api_audit.c */
+struct audit_state {
+	struct audit_recent {
+		struct id sum;
+		struct mono at;
+	} recent[256];
+	size_t n_recent;
+	struct mono refusals_since;
+	uint32_t refusals, skipped;
+	int64_t last_us;
+};
+
 struct api {
 	struct env env;
 	struct engine *engine;
@@ -29,7 +57,11 @@ struct api {
 	struct service *repositories;		/* NULL in tests */
 	struct recorder *recorder;		/* likewise, and where the history is off */
 	struct inventory *inventory;		/* NULL in tests */
-	struct runner *runner;			/* likewise */
+	struct api_services services;
+	VEC(struct console) consoles;
+	struct env_timer *consoles_look;
+	VEC(struct upload) uploads;
+	struct audit_state audit;
 	struct mono note_listing_at;		/* api_catalog.c's */
 };
 
@@ -37,6 +69,18 @@ struct api {
 void api_member_wait(struct api *api, struct call *call, int r, const struct err *err);
 /* What is under way of a client that has gone; NULL: of all. */
 void api_ledger_gone(struct api *api, const struct ipc_client *client);
+
+/* As rights_identify, now. */
+int api_authenticate(struct api *api, struct peer *peer, struct err *ret_err);
+/* api_audit.c: records a call that has ended with @code, if it is worth it. */
+void api_audit_call(struct api *api, const struct call *call, enum reply_code code);
+void api_audit_alarms(const struct api *api, struct jsonw *j);
+/* Of a client that has gone; NULL: of all. check cuts those consoles whose callers have lost their right. */
+void api_consoles_gone(struct api *api, const struct ipc_client *client);
+void api_consoles_check(void *api);
+void api_uploads_gone(struct api *api, const struct ipc_client *client);
+/* The file of this connection's upload, which takes no more parts; NULL: it has none. */
+const char *api_upload_take(struct api *api, const struct call *call);
 
 /* Adds the call's "params" to @c. False: the call is answered, and @c is freed. */
 bool api_take_params(struct call *call, struct command *c);
@@ -127,7 +171,7 @@ void api_update_alarms(const struct model *m, struct jsonw *j);
 /* The lists that `status` has in it too. */
 void api_alarms_json(struct api *api, struct jsonw *j);
 void api_nodes_json(struct api *api, struct jsonw *j);
-void api_guests_json(struct api *api, bool usage, struct jsonw *j);
+void api_guests_json(struct api *api, const struct call *call, struct jsonw *j);
 
 /* api_history.c: the key "info". */
 void api_info_json(const struct api *api, const struct guest *g, struct jsonw *j);

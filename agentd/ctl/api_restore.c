@@ -14,6 +14,24 @@ static bool sees(const void *repository, uint32_t node)
 	return repository_presence(repository, node) == PRESENCE_PRESENT;
 }
 
+/* REPOSITORY/GUEST/ID/DISK.qcow2, with plain names. */
+static bool is_backup_in(const struct repository *r, const char *path)
+{
+	_cleanup_(mem_freep) char *copy = mem_strdup(path);
+	size_t len = r ? strlen(r->path) : 0, parts = 0;
+	char *rest = copy + len;
+
+	if (!r || strncmp(path, r->path, len) != 0 || (*rest != '/' && r->path[len - 1] != '/'))
+		return false;
+	for (rest += strspn(rest, "/"); rest; parts++) {
+		const char *name = strsep(&rest, "/");
+
+		if (!*name || *name == '.')
+			return false;
+	}
+	return parts == 3 && !strcmp(strrchr(path, '.') ?: "", ".qcow2");
+}
+
 /* A directory that is no repository is taken to be the same on all nodes, as for making backups. */
 void api_backup_import(void *ctx, struct call *call)
 {
@@ -29,6 +47,12 @@ void api_backup_import(void *ctx, struct call *call)
 	struct err err;
 	const struct node *n = placement_choose(m, &wanted, &err);
 
+	if (call->peer.role < ROLE_ROOT && !is_backup_in(r, call->params.path)) {
+		call_fail(call, REPLY_DENIED,
+			  "permission denied: only root may restore from a directory that is no "
+			  "repository");
+		return;
+	}
 	if (!n) {
 		call_fail_err(call, &err);
 		return;
@@ -100,6 +124,11 @@ int api_restore_complete(const struct call *call, struct command *c, struct err 
 	c->with_facts = p->facts != NULL;
 	STRCPY(c->detail, p->snapshot);
 	take_schedule(p->data, c);
+	if (call->peer.role < ROLE_ROOT && c->text[0] &&
+	    !repository_at(engine_model(((struct api *)call_ctx(call))->engine), c->text))
+		return err_set(ret_err, -EACCES,
+			       "permission denied: only root may restore a schedule that writes to "
+			       "a directory that is no repository");
 	return params_each(p->params, take_swap, c, ret_err)
 		       ?: params_each(p->facts, take_fact, c, ret_err);
 }

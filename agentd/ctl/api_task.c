@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that submit and cancel tasks, and those that a task's process calls. */
 #include "api_priv.h"
+#include "rights.h"
 
 #include "base/mem.h"
 #include "policy/task.h"
@@ -9,22 +10,22 @@
 
 #include <jansson.h>
 
-void api_connect_runner(struct api *api, struct runner *runner)
-{
-	api->runner = runner;
-}
-
 static void answer_submitted(struct call *call, uint64_t index)
 {
 	_cleanup_(mem_freep) char *command = params_text(call->params.data);
 	struct api *api = call_ctx(call);
 	struct jsonw *j = call_result(call);
 
-	runner_start(api->runner, index, &call->peer, command, call->params.follower);
+	runner_start(api->services.runner, index, &call->peer, command, call->params.follower);
 	jsonw_object(j);
 	jsonw_kv_u64(j, "index", index);
 	jsonw_object_end(j);
 	call_answer(call);
+}
+
+static void end_submission(void *ctx)
+{
+	runner_submitted(((struct api *)ctx)->services.runner);
 }
 
 static bool has_words(const json_t *command)
@@ -47,12 +48,12 @@ static int check_submit(struct api *api, const struct call *call, struct err *re
 			call->params.kind);
 	if (!has_words(call->params.data))
 		return err_set(ret_err, -EBADMSG, "task.submit: command must be {words:[text]}");
-	if (!api->runner || engine_model(api->engine)->level < TASK_LEVEL)
+	if (!api->services.runner || engine_model(api->engine)->level < TASK_LEVEL)
 		return err_set(ret_err, -EINVAL,
 			       "tasks need a cluster whose agents are all of this version");
 	if (call->peer.task)
 		return err_set(ret_err, -EINVAL, "a task cannot submit another one");
-	return runner_check(api->runner, &call->peer, ret_err);
+	return runner_check(api->services.runner, &call->peer, ret_err);
 }
 
 void api_task_submit(void *ctx, struct call *call)
@@ -66,9 +67,11 @@ void api_task_submit(void *ctx, struct call *call)
 		return;
 	}
 	c.node = api_own_node(api);
-	c.incarnation = runner_incarnation(api->runner);
+	c.incarnation = runner_incarnation(api->services.runner);
 	STRCPY(c.detail, call->params.kind);
 	call->applied = answer_submitted;
+	call->ended = end_submission;
+	runner_submitting(api->services.runner);
 	api_order(api, call, &c);
 }
 
@@ -76,10 +79,11 @@ const struct task *api_task(struct api *api, struct call *call)
 {
 	const struct task *t = task_find(engine_model(api->engine), call->params.index);
 
-	if (!t)
-		call_fail(call, REPLY_NOT_FOUND, "%s: no such task; see `domus task list`",
-			  NUM(call->params.index));
-	return t;
+	if (t && rights_see_task(engine_model(api->engine), &call->peer, t))
+		return t;
+	call_fail(call, REPLY_NOT_FOUND, "%s: no such task; see `domus task list`",
+		  NUM(call->params.index));
+	return NULL;
 }
 
 void api_task_cancel(void *ctx, struct call *call)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that show tasks and their logs. */
 #include "api_priv.h"
+#include "rights.h"
 
 #include "base/mem.h"
 #include "policy/events.h"
@@ -105,9 +106,11 @@ void api_task_list(void *ctx, struct call *call)
 	const struct task *t;
 
 	vec_each(t, &m->tasks)
-		vec_push(&all, t);
-	for (size_t i = m->past_tasks.n; i-- > 0 && max; max--)
-		vec_push(&all, &m->past_tasks.v[i]);
+		if (rights_see_task(m, &call->peer, t))
+			vec_push(&all, t);
+	for (size_t i = m->past_tasks.n, open = all.n; i-- > 0 && all.n - open < max;)
+		if (rights_see_task(m, &call->peer, &m->past_tasks.v[i]))
+			vec_push(&all, &m->past_tasks.v[i]);
 	if (all.n)
 		qsort(all.v, all.n, sizeof(const struct task *), by_id);
 	jsonw_array(j);
@@ -153,7 +156,7 @@ static void answer_log(void *ctx, int code, const char *text, size_t len)
 
 static void abandon_log(void *ctx, struct call *call)
 {
-	runner_forget(((struct api *)ctx)->runner, call);
+	runner_forget(((struct api *)ctx)->services.runner, call);
 }
 
 static void log_late(void *ctx, struct call *call)
@@ -167,13 +170,13 @@ static int read_log(struct api *api, struct call *call, const struct task *t, st
 	const struct model *m = engine_model(api->engine);
 	const struct node *n = model_node(m, t->node);
 
-	if (!t->node || !api->runner)
+	if (!t->node || !api->services.runner)
 		return err_set(ret_err, -EINVAL, "a task of kind %s has no log; see `domus events`",
 			       task_kind_text(t->kind));
 	if (!n || (n->id != api_own_node(api) && !node_online(n)))
 		return err_set(ret_err, -EINVAL, "the log is on %s, which is not online",
 			       model_node_name(m, t->node));
-	if (runner_read_log(api->runner, t, call->params.at, answer_log, call) < 0)
+	if (runner_read_log(api->services.runner, t, call->params.at, answer_log, call) < 0)
 		return err_set(ret_err, -EBUSY, BUSY);
 	return 0;
 }

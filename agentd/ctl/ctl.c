@@ -5,11 +5,13 @@
 #include "api.h"
 #include "base/mem.h"
 #include "ipc.h"
+#include "stream.h"
 
 #include <stdlib.h>
 
 struct ctl {
 	struct ipc *ipc;
+	struct stream *stream;
 	struct api *api;
 };
 
@@ -35,8 +37,13 @@ static void on_gone(void *ctx, struct ipc_client *client)
 
 static void on_reply(void *ctx, struct ipc_client *client, const char *text, size_t len)
 {
-	(void)ctx;
-	ipc_reply(client, text, len);
+	if (!stream_reply(((struct ctl *)ctx)->stream, client, text, len))
+		ipc_reply(client, text, len);
+}
+
+static bool on_attach(void *ctx, struct ipc_client *client, int fd)
+{
+	return stream_attach(((struct ctl *)ctx)->stream, client, fd);
 }
 
 int ctl_new(const struct env *env, struct engine *engine, const struct ctl_services *services,
@@ -62,7 +69,10 @@ int ctl_new(const struct env *env, struct engine *engine, const struct ctl_servi
 	}
 	api_connect(ctl->api, services->side, services->repositories);
 	api_connect_records(ctl->api, services->recorder, services->inventory);
-	api_connect_runner(ctl->api, services->runner);
+	api_connect_callers(ctl->api, &(struct api_services){ services->runner, services->auditor,
+							      services->uploads, on_attach });
+	if (services->loop)
+		ctl->stream = stream_new(services->loop, service, &ops, ctl);
 	*ret_ctl = ctl;
 	return 0;
 }
@@ -71,6 +81,7 @@ void ctl_free(struct ctl *ctl)
 {
 	if (!ctl)
 		return;
+	stream_free(TAKE_PTR(ctl->stream));
 	ipc_free(ctl->ipc);
 	api_free(ctl->api);
 	free(ctl);

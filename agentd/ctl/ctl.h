@@ -17,6 +17,9 @@ struct ctl_services {
 	struct recorder *recorder;
 	struct inventory *inventory;
 	struct runner *runner;
+	struct auditor *auditor;
+	struct loop *loop;		/* NULL: no stream socket */
+	const char *uploads;
 };
 
 /*

@@ -33,6 +33,8 @@ static void call_free(struct call *call)
 {
 	struct dispatch *d = call->dispatch;
 
+	if (call->ended)
+		call->ended(d->ctx);
 	vec_drop(&d->calls, call);
 	env_cancel(&d->env, &call->deadline);
 	request_clear(&call->request);
@@ -44,6 +46,8 @@ static void call_abandon(struct call *call)
 {
 	if (call->abandon)
 		call->abandon(call->dispatch->ctx, call);
+	if (call->dispatch->ops->finish)
+		call->dispatch->ops->finish(call->dispatch->ctx, call, REPLY_UNKNOWN, NULL);
 	call_free(call);
 }
 
@@ -103,11 +107,13 @@ static void begin(struct call *call, bool ok)
 	jsonw_kv_i64(&call->json, "now_us", clock_of(d, &stamp));
 }
 
-static void send_and_free(struct call *call)
+static void send_and_free(struct call *call, enum reply_code code)
 {
 	struct dispatch *d = call->dispatch;
 
 	jsonw_object_end(&call->json);
+	if (d->ops->finish)
+		d->ops->finish(d->ctx, call, code, &call->out);
 	d->ops->reply(d->ctx, call->client, buf_cstr(&call->out), call->out.len);
 	call_free(call);
 }
@@ -124,7 +130,7 @@ void call_answer(struct call *call)
 	if (call->out.len >= PROTO_REPLY_MAX)
 		call_fail(call, REPLY_FAILED, "the answer would be too long");
 	else
-		send_and_free(call);
+		send_and_free(call, REPLY_OK);
 }
 
 static void fail(struct call *call, enum reply_code code, const char *text)
@@ -134,7 +140,7 @@ static void fail(struct call *call, enum reply_code code, const char *text)
 	jsonw_kv_str(&call->json, "error", text);
 	if (code == REPLY_UNKNOWN && call->order[0])
 		jsonw_kv_str(&call->json, "request", call->order);
-	send_and_free(call);
+	send_and_free(call, code);
 }
 
 void call_fail(struct call *call, enum reply_code code, const char *fmt, ...)
@@ -180,7 +186,7 @@ static size_t under_way(const struct dispatch *d, const struct ipc_client *clien
 	return n;
 }
 
-/* Checks what can be checked without the handler: the method, the caller's role and share. */
+/* Checks what can be checked without the handler: the method, the caller and its share. */
 static const struct dispatch_method *check(struct dispatch *d, struct call *call,
 					   struct err *ret_err)
 {
@@ -191,10 +197,8 @@ static const struct dispatch_method *check(struct dispatch *d, struct call *call
 			PROTO_UNDER_WAY);
 		return NULL;
 	}
-	if (call->peer.role < method_role(method)) {
-		err_set(ret_err, -EACCES, "%s: permission denied%s", method_text(method), method_role(method) == ROLE_ROOT ? ": only root may do that" : "");
+	if (d->ops->authenticate && d->ops->authenticate(d->ctx, call, ret_err) < 0)
 		return NULL;
-	}
 	for (size_t i = 0; i < d->n_methods; i++)
 		if (d->methods[i].method == method)
 			return &d->methods[i];
@@ -261,6 +265,31 @@ static int decode(struct call *call, bool *ret_current, struct err *ret_err)
 	return r < 0 ? err_prefix(ret_err, method_text(call->method->method)) : 0;
 }
 
+static int refuse_role(enum method method, struct err *ret_err)
+{
+	enum role role = method_role(method);
+
+	if (role == ROLE_ROOT)
+		return err_set(ret_err, -EACCES, "%s: permission denied: only root may do that", method_text(method));
+	return err_set(ret_err, -EACCES, "%s: permission denied: it needs the role %s", method_text(method),
+		       role_text(role == ROLE_HOSTS ? ROLE_ADMIN : role));
+}
+
+/* The parameters of a refused call are read too, for its audit record. */
+static int admit(struct dispatch *d, struct call *call, bool *ret_current, struct err *ret_err)
+{
+	int r = decode(call, ret_current, ret_err);
+
+	call->is_decoded = r == 0;
+	if (call->peer.role < method_role(call->method->method))
+		return refuse_role(call->method->method, ret_err);
+	if (r < 0 || !d->ops->permit)
+		return r;
+	r = d->ops->permit(d->ctx, call, ret_err);
+	call->is_forbidden = r < 0;
+	return r;
+}
+
 void dispatch_request(struct dispatch *d, struct ipc_client *client, const struct peer *peer,
 		      const char *text, size_t len)
 {
@@ -273,7 +302,7 @@ void dispatch_request(struct dispatch *d, struct ipc_client *client, const struc
 	r = request_parse(text, len, &call->request, &err);
 	if (r == 0)
 		call->method = check(d, call, &err);
-	if (!call->method || decode(call, &current, &err) < 0) {
+	if (!call->method || admit(d, call, &current, &err) < 0) {
 		call_fail_err(call, &err);
 		return;
 	}

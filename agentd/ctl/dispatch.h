@@ -20,8 +20,8 @@ struct dispatch;
  * has gone: then @abandon is called, if set, and no reply is sent.
  */
 struct call {
-	struct dispatch *dispatch;	/* private, as are the next three */
 	struct ipc_client *client;
+	struct dispatch *dispatch;	/* private, as are the next two */
 	struct buf out;
 	struct jsonw json;
 	struct request request;
@@ -29,6 +29,8 @@ struct call {
 	const struct dispatch_method *method;
 	uint64_t ticket;		/* private: of who wants a current answer */
 	struct params params;
+	bool is_decoded;		/* @method and @params are valid */
+	bool is_forbidden;		/* ops->permit has refused it */
 	char order[96];			/* the id to ask again with, once something was ordered */
 
 	/* While it waits; set by its handler. */
@@ -36,6 +38,7 @@ struct call {
 	bool (*ready)(void *ctx, struct call *call);	/* on dispatch_poll: answers, or false */
 	void (*late)(void *ctx, struct call *call);	/* its time is up: answers */
 	void (*applied)(struct call *call, uint64_t index);	/* an order was: goes on, or answers; NULL: it is answered */
+	void (*ended)(void *ctx);			/* however it ends; may be NULL */
 	struct env_timer *deadline;
 	uint64_t seen[2];		/* whatever its `ready` compares with */
 };
@@ -65,6 +68,11 @@ struct dispatch_ops {
 	/* As engine_ask and engine_answered, for `current`. */
 	int (*ask)(void *ctx, uint64_t *ret_ticket, struct err *ret_err);
 	int (*answered)(void *ctx, uint64_t ticket, struct err *ret_err);
+	/* These three may be NULL. authenticate sets the caller's rights, and permit sees its parameters; a negative errno refuses the call. */
+	int (*authenticate)(void *ctx, struct call *call, struct err *ret_err);
+	int (*permit)(void *ctx, const struct call *call, struct err *ret_err);
+	/* Once for each call. It may change @reply, which is NULL if the client has gone. */
+	void (*finish)(void *ctx, const struct call *call, enum reply_code code, struct buf *reply);
 	/* Before the handler; true: it has answered the call. May be NULL. */
 	bool (*answer_first)(void *ctx, struct call *call);
 };

@@ -87,21 +87,23 @@ static bool in_group(const char *user, gid_t gid)
 	return false;
 }
 
-static struct peer peer_of(qb_ipcs_connection_t *c, uid_t uid, gid_t gid)
+struct peer ipc_peer(unsigned int uid, unsigned int gid, int pid)
 {
-	struct peer peer = { .uid = uid, .gid = gid, .user = "root", .role = ROLE_ROOT };
+	struct peer peer = { .uid = uid, .gid = gid, .pid = pid, .account = "root", .host_role = ROLE_ROOT };
+
+	if (uid != 0) {
+		user_name(uid, peer.account, sizeof(peer.account));
+		peer.host_role = in_group(peer.account, gid) ? ROLE_HOSTS : ROLE_NONE;
+	}
+	return peer;
+}
+
+static int pid_of(qb_ipcs_connection_t *c)
+{
 	struct qb_ipcs_connection_stats stats = { 0 };
-	struct ipc *ipc = ipc_of(c);
 
 	qb_ipcs_connection_stats_get(c, &stats, 0);
-	peer.pid = stats.client_pid;
-	if (uid != 0) {
-		user_name(uid, peer.user, sizeof(peer.user));
-		peer.role = in_group(peer.user, gid) ? ROLE_OPERATE : ROLE_NONE;
-	}
-	if (ipc->ops->identify)
-		ipc->ops->identify(ipc->ctx, &peer);
-	return peer;
+	return stats.client_pid;
 }
 
 /* Counted apart, so that nobody can keep root out. The ledger bounds the number of tasks. */
@@ -112,12 +114,14 @@ static unsigned int *count_of(struct ipc *ipc, const struct peer *peer)
 
 static int32_t on_accept(qb_ipcs_connection_t *c, uid_t uid, gid_t gid)
 {
-	struct peer peer = peer_of(c, uid, gid);
+	struct peer peer = ipc_peer(uid, gid, pid_of(c));
 	struct ipc *ipc = ipc_of(c);
 	struct ipc_client *client;
 
-	if (peer.role == ROLE_NONE)
+	if (peer.host_role == ROLE_NONE)
 		return -EACCES;
+	if (ipc->ops->identify)
+		ipc->ops->identify(ipc->ctx, &peer);
 	if (!peer.task && *count_of(ipc, &peer) >= PROTO_CONNECTIONS)
 		return -EMFILE;
 	/* The control file that we make must be writable for the client. */

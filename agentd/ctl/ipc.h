@@ -9,6 +9,9 @@
 
 #include <stddef.h>
 
+/* What the host says of a process; it may wait for a directory service, unless @uid is 0. */
+struct peer ipc_peer(unsigned int uid, unsigned int gid, int pid);
+
 struct ipc;
 struct ipc_client;		/* one connection; valid until `gone` has returned */
 

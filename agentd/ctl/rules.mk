@@ -2,12 +2,12 @@
 # cluster, storage and fence: what engine.h shows of itself; nothing here calls them.
 ROOMS += ctl
 ctl.dir := agentd/ctl
-ctl.may := base policy hypervisor spec guard engine alert repository recorder runner history inventory proto outline cluster storage fence
+ctl.may := base policy hypervisor spec guard engine alert repository recorder runner auditor history inventory proto outline cluster storage fence
 ctl.pkg := libqb jansson glib-2.0 libcrypto
-ctl.adapters := ctl.c ipc.c qb_loop.c
+ctl.adapters := ctl.c ipc.c qb_loop.c stream.c
 ctl.units := dispatch check api_ledger api_agree api_refuse ipc
 test_ipc.may := client
 ctl.units += api_lookup api_conditions
-ctl.units += meter pool_route
+ctl.units += rights meter pool_route
 ctl.units += definitions
 test_definitions.may := arena

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus-agentd: makes the real surroundings, puts an engine among them, and runs. */
 #include "alert/messenger.h"
+#include "auditor/auditor.h"
 #include "base/child.h"
 #include "base/lock.h"
 #include "base/log.h"
@@ -70,6 +71,8 @@ struct agent {
 	struct inventory *inventory;
 	char task_program[PATH_MAX], task_logs[PATH_MAX];
 	struct runner *runner;
+	char audit_helper[PATH_MAX], audit_directory[PATH_MAX], uploads[PATH_MAX];
+	struct auditor *auditor;
 	struct desk *desk;
 	struct goodbye *goodbye;
 	struct guard_link guard;
@@ -238,10 +241,20 @@ static void open_runner(struct agent *a, const struct children *children)
 						      a->task_program, a->task_logs, a->options.socket });
 }
 
+static void open_auditor(struct agent *a, const struct children *children)
+{
+	find_helper("domus-audit", a->audit_helper);
+	snprintf(a->audit_directory, sizeof(a->audit_directory), "%s/audit", a->options.state_dir);
+	a->auditor = auditor_new(&(struct auditor_conf){ a->env, *children, a->engine, &a->share.branches[SIDE_FOR_AUDIT].side, a->audit_helper,
+							 a->audit_directory });
+}
+
 static int open_ctl(struct agent *a, struct err *ret_err)
 {
-	const struct ctl_services services = { &a->share.branches[SIDE_FOR_METER].side, a->repositories, a->recorder, a->inventory, a->runner };
+	const struct ctl_services services = { &a->share.branches[SIDE_FOR_METER].side, a->repositories, a->recorder, a->inventory, a->runner,
+					       a->auditor, a->loop, a->uploads };
 
+	snprintf(a->uploads, sizeof(a->uploads), "%s/uploads", a->options.run_dir);
 	return ctl_new(&a->env, a->engine, &services, a->options.socket, &a->ctl, ret_err);
 }
 
@@ -320,6 +333,7 @@ static int open_parts(struct agent *a, struct err *ret_err)
 	open_recorder(a, &children);
 	open_inventory(a);
 	open_runner(a, &children);
+	open_auditor(a, &children);
 	open_desk(a, &children);
 	open_repositories(a, &children);
 	a->storage = storage_new(&a->env, &children, list_backends(a));
@@ -415,6 +429,7 @@ static void close_parts(struct agent *a)
 	messenger_free(a->messenger);
 	ctl_free(a->ctl);
 	runner_free(a->runner);
+	auditor_free(a->auditor);
 	inventory_free(a->inventory);
 	sniffer_free(a->sniffer);
 	recorder_free(a->recorder);

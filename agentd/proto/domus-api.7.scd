@@ -15,6 +15,9 @@ For those, run *domus* with *--json*.
 The socket is libqb IPC (*qb_ipcc_connect*), type socket, service _domus_, or _domus-SUFFIX_ for an agent that was started with *--socket*. A message is a
 libqb header and a JSON text. A reply comes in one or more messages: the header's _error_ is 1 in all but the last.
 
+Only root and the group _domus_ can connect there. The abstract UNIX stream socket _SERVICE@stream_ is open to all accounts, and has one JSON text on each line.
+A client must check by SO_PEERCRED that root listens there, before it sends a token.
+
 	request: {"id":N, "method":"guest.start", "params":{"name":"web1"}}
 
 	reply: {"id":N, "ok":true, "index":I, "term":T, "age_ms":A, "current":B, "now_us":W, "result":R}
@@ -40,12 +43,12 @@ All times are microseconds since 1970, UTC.
 
 # ROLES
 
-root (uid 0) may do everything. Members of the group _domus_ may *read* and *operate*. Nobody else can connect. *root* is needed where the
-agent reads, writes or runs what the caller names, and where secrets are returned.
+Each method names the least role that it needs; see *domus-users*(7). _domus_ stands for an admin or a member of that Unix group, and _any_ for each user.
+A request may have the keys _token_, and _sudo\_user_ and _from_ for the audit log, beside _method_. Without a token the caller is its Unix account.
 
 # METHODS
 
-All parameters are checked, and unknown ones are refused; "?" marks those that are optional. A request that changes state (role operate) answers {"index":I} once it has been
+All parameters are checked, and unknown ones are refused; "?" marks those that are optional. A request that changes state answers {"index":I} once it has been
 applied, on whichever node.
 
 A method that only reads takes _current_ (true) as well: then its answer holds every change that was acknowledged before the request arrived. The request is refused
@@ -114,6 +117,9 @@ TASK
 	{id, kind, state, actor, node, object, part, began_us, ended_us, cancelled_by, exit_code, result, progress, cleaning, leftovers:[POOL/NAME]}; see *domus-task*(7).
 	_object_ is null or {type, pool, name}, and _part_ is the last further object that it has claimed. _progress_ is null or the volume that is being copied, as {pool, name, size, per_cent}.
 	_node_ is null for a task without a process. _cleaning_ is true while the leftovers of an ended task are being removed.
+
+AUDIT
+	{time_us, node, user, account, sudo_user, credential, from, task, method, params, outcome, skipped?}. The method of a login is _login_. _skipped_ counts the refusals before it that have no record.
 
 BACKUP
 	Its backup.json, with _directory_, _ours_, and where they apply _owner_ (the guest's current name), _namesake_, _expired_ and _problem_.
@@ -197,7 +203,8 @@ together migrate as one, and a guest remembers its _home_ (*failback* in *domus-
 
 # LIMITS
 
-A request has at most 128 KiB and 16 nested levels. A client may have 16 unanswered requests and sends at most 500 in a second; 64 clients of root and 64 others can be connected.
+A request has at most 128 KiB and 16 nested levels. A client may have 16 unanswered requests and sends at most 500 in a second; 64 clients of root and 64 of the group _domus_ can be connected.
+The stream socket takes 256 clients, and of one account 16 with 500 requests a second together.
 A request whose outcome is not known after 30 s is answered with _unknown_.
 
 # SEE ALSO

@@ -3,9 +3,10 @@
  *
  *	METHOD(KIND, handler, name, role, help, parameters...)
  *
- * METHOD_KIND is answered by api_HANDLER (agentd/ctl). `role` is what the caller must be allowed: READ
- * only looks, OPERATE changes something or reaches into a guest, ROOT makes the agent read, write or run
- * what the caller names, or tells secrets. `help` says what it does and what the result is; domus-api(7)
+ * METHOD_KIND is answered by api_HANDLER (agentd/ctl). `role` is what the caller must be allowed: see
+ * enum role. A method is READ only if it changes nothing, and ROOT if the agent reads, writes or runs what
+ * the caller names, or tells secrets. ctl/rights.c has those that are open to a caller with groups.
+ * `help` says what it does and what the result is; domus-api(7)
  * has it from here. agentd/ctl/params.h explains the parameters. KEY and IF_REVISION are only for
  * a method whose whole effect is one call of api_order.
  *
@@ -61,26 +62,59 @@ METHOD(TASK_DISCARD, task_discard, "task.discard", OPERATE,
 METHOD(TASK_KEEP, task_keep, "task.keep", OPERATE,
        "for a task's process: what it has created so far stays")
 
+METHOD(WHOAMI, whoami, "whoami", READ, "{name, role, groups, token, account} of the caller")
+METHOD(USER_LIST, user_list, "user.list", ADMIN,
+       "[{name, role, groups, unix}]; groups: null for no limit")
+METHOD(USER_CREATE, user_create, "user.create", ADMIN,
+       "see domus-users(7); groups: names, by commas, or all", NEEDS(NAME, name), MAY(NAME, role),
+       MAY(TEXT, groups), MAY_AS(BOOL, "unix", is_unix), KEY)
+METHOD(USER_SET, user_set, "user.set", ADMIN, "changes what is given", NEEDS(NAME, name),
+       MAY(NAME, role), MAY(TEXT, groups), MAY_AS(BOOL, "unix", is_unix), KEY)
+METHOD(USER_DELETE, user_delete, "user.delete", ADMIN, "with its tokens", NEEDS(NAME, name), KEY)
+METHOD(TOKEN_LIST, token_list, "token.list", READ,
+       "[{user, name, role, groups, created_us, expires_us}]: the caller's own, or for an admin "
+       "all")
+METHOD(TOKEN_CREATE, token_create, "token.create", OWN,
+       "as in token.list, with the secret, which is told only now; only an admin may name another "
+       "user",
+       NEEDS(NAME, name), MAY(NAME, user), MAY(NAME, role), MAY(TEXT, groups),
+       MAY_NUMBER_AS("lifetime_s", size, 1, INT64_MAX))
+METHOD(TOKEN_DELETE, token_delete, "token.delete", OWN, "revokes it", NEEDS(NAME, name),
+       MAY(NAME, user), KEY)
+METHOD(GUEST_GROUP, guest_group, "guest.group", ADMIN,
+       "group: a name, or none; GUEST then has group", NEEDS(NAME, name),
+       NEEDS_AS(NAME, "group", to), IF_REVISION, KEY)
+METHOD(ALLOW_LIST, allow_list, "allow.list", READ,
+       "[text]: the URL prefixes and programs that others than root may name")
+METHOD(ALLOW_ADD, allow_add, "allow.add", ROOT, "adds one", NEEDS(TEXT, path), KEY)
+METHOD(ALLOW_REMOVE, allow_remove, "allow.remove", ROOT, "removes one", NEEDS(TEXT, path), KEY)
+METHOD(AUDIT, audit, "audit", ADMIN,
+       "{records:[AUDIT], more}, the newest first, from the files of that node or of the one that "
+       "is asked. origin: only "
+       "requests to that node. If there are more, ask again with the last one's time as until_us",
+       MAY(NODE, node), MAY_AS(NODE, "origin", successor), MAY_NUMBER(since_us, 0, INT64_MAX),
+       MAY_NUMBER(until_us, 0, INT64_MAX), MAY(TEXT, user), MAY(NAME, name), MAY(BOOL, refused))
+
 METHOD(ARM, arm, "arm", OPERATE, "policy fences, recovers and moves by itself again", KEY)
-METHOD(DISARM, disarm, "disarm", OPERATE, "policy keeps its hands off until `arm`", KEY)
-METHOD(GUARD_ON, guard_on, "guard.on", OPERATE,
+METHOD(DISARM, disarm, "disarm", HOSTS, "policy keeps its hands off until `arm`", KEY)
+METHOD(GUARD_ON, guard_on, "guard.on", HOSTS,
        "each node that can arms its watchdog: see domus-guard(7)", MAY(BOOL, softdog), KEY)
-METHOD(GUARD_OFF, guard_off, "guard.off", OPERATE,
+METHOD(GUARD_OFF, guard_off, "guard.off", HOSTS,
        "no node freezes its guests any more, and expiry proves nothing", KEY)
 METHOD(GUARD_STATUS, guard_status, "guard.status", READ,
        "{on, softdog, frozen, timing, nodes: [{name, state, guard: {armed, settled, index, "
        "watchdog, watchdog_s, why_not, ttl_ms, wait_ms, wait, test: {state, index, watchdog, "
        "timeout_s, measured_ms, aborted}}}]}; a test's state is untested, running, passed or "
        "failed")
-METHOD(GUARD_TEST, guard_test, "guard.test", OPERATE,
+METHOD(GUARD_TEST, guard_test, "guard.test", HOSTS,
        "lets the watchdog of an empty node reset it; guard.status has the result after its boot. "
        "dry_run only checks, and answers {here}: whether that is the node that was asked",
        NEEDS(NODE, node), MAY(BOOL, dry_run), KEY)
 
-METHOD(CLUSTER_INIT, cluster_init, "cluster.init", OPERATE,
+METHOD(CLUSTER_INIT, cluster_init, "cluster.init", HOSTS,
        "gives birth to a cluster on the node that is asked; answers when it is open",
        NEEDS(NAME, name))
-METHOD(CLUSTER_JOIN, cluster_join, "cluster.join", OPERATE,
+METHOD(CLUSTER_JOIN, cluster_join, "cluster.join", HOSTS,
        "asks to be let in; answers when the node is a voter and has caught up; an arbiter votes "
        "and owns nothing",
        MAY(BOOL, arbiter))
@@ -89,16 +123,16 @@ METHOD(CLUSTER_TIMING, cluster_timing, "cluster.timing", READ,
        "unfenced_ms, unfrozen_ms}; the last two are the longest network outages without fencing "
        "and "
        "without a freeze, or null for any. The first five are also the key timing of status")
-METHOD(CLUSTER_SET_TIMING, cluster_set_timing, "cluster.set-timing", OPERATE,
+METHOD(CLUSTER_SET_TIMING, cluster_set_timing, "cluster.set-timing", HOSTS,
        "steady or fast, for leases, watchdogs and fencing; it does not change corosync's token. "
        "dry_run only checks",
        NEEDS(NAME, profile), MAY(BOOL, dry_run), KEY)
-METHOD(CLUSTER_LEAVE, cluster_leave, "cluster.leave", OPERATE,
+METHOD(CLUSTER_LEAVE, cluster_leave, "cluster.leave", HOSTS,
        "that node, or the one that is asked; goes on until node.list does not have it; force: "
        "though it has the only copy of a volume",
        MAY(NODE, node), MAY(BOOL, force), KEY)
 
-METHOD(UPDATE_BEGIN, update_begin, "update.begin", ROOT,
+METHOD(UPDATE_BEGIN, update_begin, "update.begin", ADMIN,
        "begins or resumes an update of the hosts (domus-update(7)); nodes: names, by commas; "
        "reboot: auto, always or never",
        MAY(TEXT, nodes), MAY(TEXT, reboot), MAY(BOOL, only_domus), MAY(BOOL, dry_run), KEY)
@@ -121,13 +155,13 @@ METHOD(NODE_SHUTDOWN, node_shutdown, "node.shutdown", OPERATE,
        MAY(NODE, node), MAY(BOOL, stop), AS_OF, KEY)
 METHOD(NODE_FENCE, node_fence, "node.fence", OPERATE, "switches its power off by its fence device",
        NEEDS(NODE, node), KEY)
-METHOD(NODE_CONFIRM_OFF, node_confirm_off, "node.confirm-off", OPERATE,
+METHOD(NODE_CONFIRM_OFF, node_confirm_off, "node.confirm-off", HOSTS,
        "a person has seen that the lost node is off", NEEDS(NODE, node), KEY)
-METHOD(NODE_REMOVE, node_remove, "node.remove", OPERATE,
+METHOD(NODE_REMOVE, node_remove, "node.remove", HOSTS,
        "of one that is gone for good; goes on until node.list does not have it; force: as in "
        "cluster.leave",
        NEEDS(NODE, node), MAY(BOOL, force), KEY)
-METHOD(NODE_REPLACE, node_replace, "node.replace", OPERATE,
+METHOD(NODE_REPLACE, node_replace, "node.replace", HOSTS,
        "the same, and the successor votes in its place", NEEDS(NODE, node), NEEDS(NAME, successor),
        MAY(BOOL, force), KEY)
 METHOD(FACTS_SET, facts_set, "facts.set", OPERATE,
@@ -150,9 +184,9 @@ METHOD(FENCE_TEST, fence_test, "fence.test", OPERATE,
 METHOD(FENCE_ADD, fence_add, "fence.add", ROOT,
        "as fence.set, for a further device; level 0: a fabric device", NEEDS(NODE, node),
        NEEDS_NUMBER(level, 0, 9), NEEDS(NAME, agent), MAY(OBJECT, params), MAY(BOOL, force), KEY)
-METHOD(FENCE_REMOVE, fence_remove, "fence.remove", ROOT, "removes a further device",
+METHOD(FENCE_REMOVE, fence_remove, "fence.remove", ADMIN, "removes a further device",
        NEEDS(NODE, node), NEEDS_NUMBER(device, 1, 8), KEY)
-METHOD(FENCE_TUNE, fence_tune, "fence.tune", ROOT, "sets all three; see domus-fencing(7)",
+METHOD(FENCE_TUNE, fence_tune, "fence.tune", ADMIN, "sets all three; see domus-fencing(7)",
        NEEDS(NODE, node), MAY_NUMBER(retries, 0, 10), MAY_NUMBER(delay_s, 0, 600),
        MAY_NUMBER(patience_s, 1, 3600), KEY)
 METHOD(FENCE_SHOW, fence_show, "fence.show", READ,
@@ -169,10 +203,11 @@ METHOD(FENCE_HISTORY, fence_history, "fence.history", READ,
 METHOD(ALERT_LIST, alert_list, "alert.list", READ,
        "[{name, program, params:[key], waiting, left_out, tested, failed}]; the parameters' values "
        "are never told")
-METHOD(ALERT_SET, alert_set, "alert.set", ROOT,
-       "adds or replaces a recipient; program: mail, webhook or an absolute path",
+METHOD(ALERT_SET, alert_set, "alert.set", ADMIN,
+       "adds or replaces a recipient; program: mail, webhook or an absolute path. Others than root "
+       "may name only the URLs and programs of allow.list",
        NEEDS(NAME, name), NEEDS_AS(TEXT, "program", path), MAY(OBJECT, params), KEY)
-METHOD(ALERT_REMOVE, alert_remove, "alert.remove", ROOT,
+METHOD(ALERT_REMOVE, alert_remove, "alert.remove", ADMIN,
        "removes a recipient with its waiting alerts", NEEDS(NAME, name), KEY)
 METHOD(ALERT_TEST, alert_test, "alert.test", OPERATE,
        "this node sends a test; it is over when `tested` has reached the order's index",
@@ -239,11 +274,16 @@ METHOD(SNAPSHOT_CREATE, snapshot_create, "snapshot.create", OPERATE,
 METHOD(SNAPSHOT_DELETE, snapshot_delete, "snapshot.delete", OPERATE, "likewise", OF_SNAPSHOT, KEY)
 METHOD(SNAPSHOT_REVERT, snapshot_revert, "snapshot.revert", OPERATE,
        "likewise; a guest also gets the definition of that moment", OF_SNAPSHOT, KEY)
-METHOD(IMAGE_IMPORT, image_import, "image.import", ROOT,
-       "a new volume of a file on the node that is asked, or of a web server's; beside: as in "
-       "volume.create",
+METHOD(IMAGE_IMPORT, image_import, "image.import", OPERATE,
+       "a new volume of a file on the node that is asked (only for root), of a web server's (for "
+       "others: within allow.list), or of this connection's upload, "
+       "which path then only names; beside: as in volume.create",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), MAY(TEXT, sha256),
-       MAY(TEXT, beside), KEY)
+       MAY(TEXT, beside), MAY(BOOL, upload), KEY)
+METHOD(IMAGE_UPLOAD, image_upload, "image.upload", OPERATE,
+       "takes the parts of an image in order, in base64; it is kept until this connection ends or "
+       "begins another",
+       NEEDS_NUMBER(at, 0, INT64_MAX), NEEDS(OBJECT_OR_TEXT, data))
 METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node that is asked",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), KEY)
 
@@ -283,21 +323,21 @@ METHOD(GUEST_CHANGE, guest_change, "guest.change", OPERATE,
        MAY(BOOL, later), MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_RENAME, guest_rename, "guest.rename", OPERATE, "only when it is stopped",
        NEEDS(NAME, name), NEEDS(NAME, to), MAY(BOOL, force), IF_REVISION, KEY)
-METHOD(GUEST_REBOOT, guest_reboot, "guest.reboot", OPERATE,
+METHOD(GUEST_REBOOT, guest_reboot, "guest.reboot", USE,
        "a stop and a start; now: without asking the guest", NEEDS(NAME, name), MAY(BOOL, now),
        IF_REVISION, KEY)
-METHOD(GUEST_RESET, guest_reset, "guest.reset", OPERATE, "presses its reset button",
-       NEEDS(NAME, name), MAY(BOOL, force), IF_REVISION, KEY)
+METHOD(GUEST_RESET, guest_reset, "guest.reset", USE, "presses its reset button", NEEDS(NAME, name),
+       MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_UNDEFINE, guest_undefine, "guest.undefine", OPERATE, "only when it is stopped or held",
        NEEDS(NAME, name), MAY(BOOL, force), IF_REVISION, KEY)
-METHOD(GUEST_START, guest_start, "guest.start", OPERATE,
+METHOD(GUEST_START, guest_start, "guest.start", USE,
        "sets what is wanted; guest.show tells the rest; force: though rules speak against it",
        NEEDS(NAME, name), MAY_AS(NODE, "on", node), MAY(BOOL, force), AS_OF, IF_REVISION, KEY)
-METHOD(GUEST_STOP, guest_stop, "guest.stop", OPERATE, "likewise; now: without asking the guest",
+METHOD(GUEST_STOP, guest_stop, "guest.stop", USE, "likewise; now: without asking the guest",
        NEEDS(NAME, name), MAY(BOOL, now), MAY(BOOL, force), IF_REVISION, KEY)
-METHOD(GUEST_PAUSE, guest_pause, "guest.pause", OPERATE, "likewise", NEEDS(NAME, name),
+METHOD(GUEST_PAUSE, guest_pause, "guest.pause", USE, "likewise", NEEDS(NAME, name),
        MAY(BOOL, force), IF_REVISION, KEY)
-METHOD(GUEST_RESUME, guest_resume, "guest.resume", OPERATE, "likewise", NEEDS(NAME, name),
+METHOD(GUEST_RESUME, guest_resume, "guest.resume", USE, "likewise", NEEDS(NAME, name),
        MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_MIGRATE, guest_migrate, "guest.migrate", OPERATE, "likewise", NEEDS(NAME, name),
        MAY_AS(NODE, "to", node), AS_OF, MAY(BOOL, force), MAY(BOOL, with_disks), MAY(BOOL, plain),
@@ -315,14 +355,15 @@ METHOD(GUEST_MANAGE, guest_manage, "guest.manage", OPERATE,
        NEEDS(NAME, name), NEEDS_AS(NAME, "manager", to), IF_REVISION, KEY)
 METHOD(GUEST_CLEAR, guest_clear, "guest.clear", OPERATE,
        "forgets its failures; a held one is tried anew", NEEDS(NAME, name), IF_REVISION, KEY)
-METHOD(GUEST_CONSOLE, guest_console, "guest.console", OPERATE,
+METHOD(GUEST_CONSOLE, guest_console, "guest.console", USE,
        "{node, here, path, vnc}: the sockets of the serial console and of the screen, when the "
-       "guest is on the node that is asked",
-       NEEDS(NAME, name))
-METHOD(GUEST_SEND_KEY, guest_send_key, "guest.send-key", OPERATE,
+       "guest is on the node that is asked. open: vnc, or serial0 to serial3, whose descriptor "
+       "then comes with the reply",
+       NEEDS(NAME, name), MAY_AS(NAME, "open", kind))
+METHOD(GUEST_SEND_KEY, guest_send_key, "guest.send-key", USE,
        "presses keys together, such as ctrl-alt-del; only on the guest's node", NEEDS(NAME, name),
        NEEDS(TEXT, keys))
-METHOD(GUEST_SCREENSHOT, guest_screenshot, "guest.screenshot", OPERATE,
+METHOD(GUEST_SCREENSHOT, guest_screenshot, "guest.screenshot", USE,
        "{png}, in hex; only on the guest's node", NEEDS(NAME, name))
 
 METHOD(TEMPLATE_LIST, template_list, "template.list", READ,
@@ -388,12 +429,12 @@ METHOD(BACKUP_NOTE, backup_note, "backup.note", ROOT,
        "deleted, and the newest that is left",
        NEEDS_AS(TEXT, "text", path), MAY(NAME, name), MAY_AS(NAME, "deleted", from),
        MAY_AS(NAME, "left", to))
-METHOD(BACKUP_IMPORT, backup_import, "backup.import", ROOT,
+METHOD(BACKUP_IMPORT, backup_import, "backup.import", OPERATE,
        "as image.import, of a backup's file and its backing files; a node that sees the repository "
-       "reads them",
+       "reads them. Only root may name a file outside it",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), MAY(NAME, repository),
        MAY(TEXT, beside), KEY)
-METHOD(GUEST_RESTORE, guest_restore, "guest.restore", ROOT,
+METHOD(GUEST_RESTORE, guest_restore, "guest.restore", OPERATE,
        "as guest.define, in one step with swaps: {POOL/NAME: RESTORED,KEPT}, by which the volume "
        "RESTORED gets that name, and the replaced one is called KEPT. facts replace the guest's. "
        "Only a new guest takes schedule and template. dry_run checks the definition alone",

@@ -7,6 +7,8 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
 
 #define METHOD(kind, handler, name, ...) [METHOD_##kind] = name,
 static const char *const method_names[METHOD_MAX] = {
@@ -17,8 +19,12 @@ TABLE_DEFINE(method, enum method, METHOD_MAX)
 
 static const char *const role_names[ROLE_MAX] = {
 	[ROLE_NONE] = "none",
-	[ROLE_READ] = "read",
-	[ROLE_OPERATE] = "operate",
+	[ROLE_OWN] = "any",
+	[ROLE_READ] = "viewer",
+	[ROLE_USE] = "user",
+	[ROLE_OPERATE] = "operator",
+	[ROLE_HOSTS] = "domus",
+	[ROLE_ADMIN] = "admin",
 	[ROLE_ROOT] = "root",
 };
 TABLE_DEFINE(role, enum role, ROLE_MAX)
@@ -150,6 +156,13 @@ int proto_service_name(const char *suffix, char ret[static PROTO_SERVICE_SIZE])
 		return -EINVAL;
 	snprintf(ret, PROTO_SERVICE_SIZE, "%s-%s", PROTO_SERVICE, suffix);
 	return 0;
+}
+
+unsigned int proto_stream_address(const char *service, struct sockaddr_un *ret)
+{
+	*ret = (struct sockaddr_un){ .sun_family = AF_UNIX };
+	snprintf(ret->sun_path + 1, sizeof(ret->sun_path) - 1, "%s@stream", service);
+	return (unsigned int)(offsetof(struct sockaddr_un, sun_path) + 1 + strlen(ret->sun_path + 1));
 }
 
 bool proto_depth_ok(const char *text, size_t len)

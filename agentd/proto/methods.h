@@ -22,7 +22,9 @@
 #define PROTO_REPLY_MAX	     (16 * 1024 * 1024)
 #define PROTO_SERVICE	     "domus"
 #define PROTO_SUFFIX_MAX     32
-#define PROTO_GROUP	     "domus"		/* its members may connect */
+#define PROTO_GROUP	     "domus"		/* its members have ROLE_HOSTS */
+#define PROTO_TOKEN_PREFIX   "domus_"
+#define PROTO_PER_ACCOUNT    16			/* connections to the stream socket */
 #define PROTO_ORDER_MS	     30000		/* then an order's outcome is "unknown" */
 #define PROTO_CURRENT_MS     5000		/* then a read with `current` is refused */
 #define PROTO_WAIT_MAX_MS    60000		/* of events.wait */
@@ -31,6 +33,8 @@
 #define PROTO_EVENTS_MAX     200		/* in one reply */
 #define PROTO_EXPORT_PART    (1024 * 1024)	/* bytes in one reply, as twice as many digits */
 #define PROTO_IMPORT_PART    (48 * 1024)	/* bytes in one request, that a client should send */
+#define PROTO_UPLOAD_PART    ((size_t)90 * 1024)	/* likewise, of image.upload */
+#define PROTO_UPLOAD_MAX     ((size_t)128 << 20)	/* of all uploads on a node together */
 #define PROTO_LOG_PART	     (24 * 1024)	/* bytes in one reply of task.log */
 
 /* Between an agent and the process of its task. */
@@ -48,7 +52,18 @@ enum method {
 TABLE_DECLARE(method, enum method);
 
 /* What a caller may do; a higher one includes the lower. */
-enum role { ROLE_NONE, ROLE_READ, ROLE_OPERATE, ROLE_ROOT, ROLE_MAX, ROLE_INVALID = -1 };
+enum role {
+	ROLE_NONE,
+	ROLE_OWN,	/* of methods only: any user may change this for itself */
+	ROLE_READ,	/* a viewer; a method with this role changes nothing */
+	ROLE_USE,
+	ROLE_OPERATE,
+	ROLE_HOSTS,	/* the group domus: an operator who may also take hosts out and switch protection off */
+	ROLE_ADMIN,
+	ROLE_ROOT,
+	ROLE_MAX,
+	ROLE_INVALID = -1
+};
 TABLE_DECLARE(role, enum role);
 
 /* What a method asks of its caller; ROLE_ROOT for what is no method. */
@@ -87,6 +102,9 @@ enum reply_code reply_code_of_errno(int err);		/* a negative errno, or 0 */
  */
 #define PROTO_SERVICE_SIZE (sizeof(PROTO_SERVICE) + 1 + PROTO_SUFFIX_MAX)
 int proto_service_name(const char *suffix, char ret[static PROTO_SERVICE_SIZE]);
+/* The abstract address of that service's stream socket. Returns its length. */
+struct sockaddr_un;
+unsigned int proto_stream_address(const char *service, struct sockaddr_un *ret);
 
 /*
  * Whether a JSON text nests at most PROTO_DEPTH_MAX deep. Looks at brackets outside of strings

@@ -254,6 +254,7 @@ int apply_guest_rename(struct model *m, const struct command *c, struct err *ret
 	free(g->spec);
 	g->spec = mem_strdup(c->guest->spec);
 	g->defined = m->index;
+	g->grouped = g->grouped ? m->index : 0;
 	map_put(m->guests, g->name, g);
 	lookup_add_guest(m, g);
 	memory_drop(m, g, NOTICE(CAUSE_GUEST_RENAMED));

@@ -135,6 +135,7 @@ static const struct field command_rows[] = {
 	ROW(118, U32, command, actor.node, .since = 9),
 	TEXT(119, command, actor.name, .since = 9),
 	ROW(120, U64, command, by_task, .since = 9),
+	ROW(121, ID, command, secret_sum, .since = 9),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

@@ -200,6 +200,8 @@ static const struct field guest_rows[] = {
 	LIST(150, guest, facts, FACTS_MAX, fact_record, .show = show_facts),
 	LIST(151, guest, failures, FAILURES_MAX, failure_record, ALWAYS),
 	ROW(240, U32, guest, frozen_on, .since = 7),
+	TEXT(56, guest, group, .since = 9),
+	ROW(57, U64, guest, grouped, .since = 9),
 	ROW(102, BOOL, guest, guest_agent, .since = 4),
 	ROW(160, U32, guest, home, .since = 5),
 	TEXT(245, guest, hypervisor, .since = 9),
@@ -695,6 +697,7 @@ static const struct field key_rows[] = {
 static const struct record_type key_record = RECORD(request_key, key_rows);
 
 static const struct field model_rows[] = {
+	LIST(62, model, allowed, ALLOWED_MAX, allowed_record, .since = 9),
 	LIST(54, model, backup_jobs, MODEL_JOBS_MAX, backup_job_record, .since = 9),
 	TEXT(1, model, cluster, ALWAYS),
 	LIST(150, model, events, MODEL_EVENTS_MAX, event_record, ALWAYS),
@@ -717,7 +720,7 @@ static const struct field model_rows[] = {
 	ROW(153, U64, model, next_event, ALWAYS),
 	MAP(154, nodes, node_record, put_node),
 	MAP(155, operations, operation_record, put_operation),
-	LIST(59, model, past_tasks, TASKS_KEPT *TASK_KIND_MAX, task_record, .since = 9),
+	LIST(59, model, past_tasks, (size_t)TASKS_KEPT *TASK_KIND_MAX, task_record, .since = 9),
 	LIST(156, model, policies, MODEL_POLICIES_MAX, version_record),
 	MAP(157, pools, pool_record, put_pool),
 	LIST(251, model, recipients, MODEL_RECIPIENTS_MAX, recipient_record, .since = 7),
@@ -732,6 +735,7 @@ static const struct field model_rows[] = {
 	ENUM(51, model, timing.profile, PROFILE_MAX, profile_text, .since = 9),
 	ROW(52, U32, model, timing.ring_ms, .since = 9),
 	ROW(53, U32, model, timing.token_ms, .since = 9),
+	LIST(61, model, tokens, TOKENS_MAX, token_record, .since = 9),
 	ROW(159, I64, model, uneven_us),
 	ROW(200, BOOL, model, update.cancels, .since = 8),
 	LIST(201, model, update.guests, RECORDS_MAX, update_guest_record, .since = 8),
@@ -746,5 +750,6 @@ static const struct field model_rows[] = {
 	ROW(210, BOOL, model, update.wish.only_domus, .since = 8),
 	ENUM(211, model, update.wish.reboots, REBOOTS_MAX, reboots_text, .since = 8),
 	MAP(160, volumes, volume_record, put_volume),
+	LIST(60, model, users, USERS_MAX, user_record, .since = 9),
 };
 const struct record_type model_record = RECORD(model, model_rows);

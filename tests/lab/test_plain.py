@@ -39,6 +39,11 @@ READS: dict[str, tuple[str, set[int]]] = {
     "repository list": ("", set()),
     "template list": ("", set()),
     "task list": ("", set()),
+    "user list": ("", set()),
+    "user whoami": ("", set()),
+    "token list": ("", set()),
+    "allow list": ("", set()),
+    "audit": ("", set()),
     "template script": ("", set()),
     "diff": ("/srv/site", {1}),
     "volume list": ("", set()),
@@ -100,6 +105,7 @@ CHANGES = {
     *(f"template {verb}" for verb in "create instance show diff rollback delete".split()),    # see test_template.py
     "guest save",    # see test_saved.py
     *(f"task {verb}" for verb in "show log wait cancel".split()),    # see test_tasks.py
+    "user create", "user set", "user delete", "token create", "token delete", "allow add", "allow remove", "guest group",    # see test_users.py
     "guest adopt",    # see xenlab_host.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.

@@ -84,11 +84,20 @@ def test_the_leftovers_of_a_lost_node_wait_for_its_proof(cluster, gold):
     assert "default/copy" in cluster.ask("task", "show", task)["leftovers"] and cluster.disk("copy").exists()
     assert "n3, which is not online" in str(refusal(lambda: cluster.ask("task", "log", task)))
     with begin(cluster.node("n1"), "guest", "clone", "gold", "copy") as again:
-        wait_for(lambda: len(open_tasks(cluster)) == 2, 30, "the second clone does not wait")
+        wait_for(lambda: again.poll() is not None or len(open_tasks(cluster)) == 2, 30, "the second clone does not begin")
+        assert again.poll() is None, again.stderr.read()
         cluster.ask("node", "confirm-off", "n3", "--yes")
         assert again.wait(90) == 0, again.stderr.read()
     cluster.ask("guest", "delete", "copy", "--disks")
     assert belongings(cluster) == before
+
+
+def test_many_at_once(cluster, gold):
+    """A submission can be applied together with other entries, before its agent hears the outcome."""
+    names = [f"many{number}" for number in range(12)]
+    clones = [begin(cluster.node(f"n{number % 2 + 1}"), "guest", "clone", "gold", name, "--thin") for number, name in enumerate(names)]
+    assert [clone.communicate(timeout=120)[1] for clone in clones] == [""] * len(names)
+    cluster.ask("guest", "delete", "many*", "--disks")
 
 
 def test_no_wait_and_keys(cluster, gold):

@@ -122,7 +122,7 @@ static inline int setup(void **state)
 						   .why_not = "" };
 	add_node(f->engine.model, 1, "n1");
 	add_node(f->engine.model, 2, "n2");
-	f->peer = (struct peer){ .uid = 0, .user = "root", .role = ROLE_ROOT };
+	f->peer = (struct peer){ .uid = 0, .account = "root", .host_role = ROLE_ROOT };
 	f->api = api_new(&env, &f->engine, on_reply, f);
 	*state = f;
 	return 0;

@@ -78,6 +78,7 @@ int engine_submit(struct engine *e, const struct command *c, engine_done_fn *don
 	e->submitted = *c;
 	/* The command stays the caller's: what it owns is not kept. */
 	e->submitted.guest = NULL;
+	e->submitted.policy = NULL;
 	memset(&e->submitted.params, 0, sizeof(e->submitted.params));
 	memset(&e->submitted.facts, 0, sizeof(e->submitted.facts));
 	memset(&e->submitted.unset, 0, sizeof(e->submitted.unset));

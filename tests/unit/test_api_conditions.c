@@ -46,7 +46,7 @@ static void test_a_request_is_applied_once(void **state)
 	request(f, "guest.stop", STOP);
 	assert_refused(f, REPLY_KEY_REUSED, "different request");
 	assert_int_equal(f->engine.n_submitted, 1);
-	STRCPY(f->peer.user, "other");
+	STRCPY(f->peer.account, "other");
 	request(f, "guest.undefine", STOP);
 	assert_null(strstr(buf_cstr(&f->reply), "repeated"));
 }

@@ -52,7 +52,7 @@ static int setup(void **state)
 	f->engine.details = (struct ledger_details){ .first = 5, .entries = 7, .bytes = 700, .durable = 11, .promised = 2, .snapshot_term = 1,
 						     .snapshot_bytes = 300, .voters = { { .here = true, .acked = 11 } } };
 	f->engine.alarm = "the disk is slow";
-	f->peer = (struct peer){ .uid = 0, .user = "root", .role = ROLE_ROOT };
+	f->peer = (struct peer){ .uid = 0, .account = "root", .host_role = ROLE_ROOT };
 	f->api = api_new(&env, &f->engine, on_reply, f);
 	*state = f;
 	return 0;
@@ -153,7 +153,7 @@ static void test_for_root_only(void **state)
 						 "ledger.force" };
 	struct fixture *f = *state;
 
-	f->peer.role = ROLE_OPERATE;
+	f->peer.host_role = ROLE_HOSTS;
 	for (size_t i = 0; i < ARRAY_SIZE(methods); i++) {
 		request(f, methods[i], "{}");
 		assert_says(f, "permission denied");

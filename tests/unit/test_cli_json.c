@@ -57,6 +57,7 @@ static const char *const arguments[][2] = {
 	{ "task log", "1" },
 	{ "task wait", "1" },
 	{ "task cancel", "1" },
+	{ "user set", "x role=user" },
 	{ "backup job", "set x guests=x daily=1 --to x" },
 };
 

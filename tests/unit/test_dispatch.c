@@ -83,7 +83,7 @@ static void test_orders(void **state)
 	struct fixture *f = *state;
 
 	add_guest(f->engine.model, "web1", 1);
-	f->peer.role = ROLE_ROOT;
+	f->peer.host_role = ROLE_ROOT;
 	for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
 		request(f, orders[i].method, orders[i].params);
 		if (f->engine.marked)
@@ -178,7 +178,7 @@ static void test_roots_alone(void **state)
 	};
 	struct fixture *f = *state;
 
-	f->peer.role = ROLE_OPERATE;
+	f->peer.host_role = ROLE_HOSTS;
 	for (size_t i = 0; i < ARRAY_SIZE(orders); i++) {
 		request(f, orders[i][0], orders[i][1]);
 		assert_reply(f, "\"code\":\"denied\"");
@@ -317,7 +317,7 @@ static void test_role(void **state)
 	struct fixture *f = *state;
 
 	add_guest(f->engine.model, "web1", 1);
-	f->peer.role = ROLE_READ;
+	f->peer.host_role = ROLE_READ;
 	request(f, "guest.stop", "{\"name\":\"web1\"}");
 	assert_refused(f, REPLY_DENIED, "permission denied");
 	request(f, "guest.list", "{}");

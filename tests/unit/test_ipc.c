@@ -39,7 +39,7 @@ static void handle_status(void *ctx, struct call *call)
 	jsonw_object(j);
 	jsonw_kv_u64(j, "abandoned", s->abandoned);
 	jsonw_kv_u64(j, "complaints", s->complaints);
-	jsonw_kv_str(j, "user", call->peer.user);
+	jsonw_kv_str(j, "user", call->peer.account);
 	jsonw_object_end(j);
 	call_answer(call);
 }
@@ -102,8 +102,10 @@ static void on_request(void *ctx, struct ipc_client *client, const struct peer *
 		       const char *text, size_t len)
 {
 	struct server *s = ctx;
+	struct peer known = *peer;
 
-	dispatch_request(s->dispatch, client, peer, text, len);
+	known.role = peer->host_role;
+	dispatch_request(s->dispatch, client, &known, text, len);
 }
 
 static void on_gone(void *ctx, struct ipc_client *client)

@@ -27,9 +27,9 @@ static void test_roles(void **state)
 	(void)state;
 	assert_int_equal(method_role(METHOD_STATUS), ROLE_READ);
 	assert_int_equal(method_role(METHOD_EVENTS_WAIT), ROLE_READ);
-	assert_int_equal(method_role(METHOD_GUEST_START), ROLE_OPERATE);
+	assert_int_equal(method_role(METHOD_GUEST_START), ROLE_USE);
 	assert_int_equal(method_role(METHOD_NODE_FENCE), ROLE_OPERATE);
-	assert_int_equal(method_role(METHOD_GUEST_CONSOLE), ROLE_OPERATE);
+	assert_int_equal(method_role(METHOD_GUEST_CONSOLE), ROLE_USE);
 	assert_int_equal(method_role(METHOD_LEDGER_STATUS), ROLE_READ);
 	assert_int_equal(method_role(METHOD_LEDGER_EXPORT), ROLE_ROOT);
 	assert_int_equal(method_role(METHOD_LEDGER_EXPORT_PART), ROLE_ROOT);

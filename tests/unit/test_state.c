@@ -117,6 +117,7 @@ static void fill_guest(struct model *m)
 	vec_push(&g->backups->former, (struct former_name){ "old" });
 	g->downtime.kind = DOWNTIME_DOWN;
 	g->recovery = RECOVERY_PENDING;
+	STRCPY(g->group, "shop");
 	fill_memories(g);
 	EMPTY(g->snapshots);
 	vec_push(&g->snapshots, (struct guest_snapshot){ "s1", 4, filled_definition(g) });
@@ -220,6 +221,20 @@ static void fill_backups(struct model *m)
 	vec_push(&m->backup_jobs, (struct backup_job){ "job", "nas", "*", "db", "02:30", 60, "UTC", "UTC0", 1, 1, 1, 1, 1, 1, 1, true, 1, "no" });
 }
 
+static void fill_users(struct model *m)
+{
+	const struct actor actor = { ACTOR_USER, 1, "ann" };
+	const struct task_object disk = { OBJECT_VOLUME, "p", "disk" };
+	struct task t = { 1, TASK_CLONE, TASK_LOST, actor, 1, { { 1 } }, disk, disk, 1, 1, 1, "bob", 1, "no", { 0 }, "web1", true };
+
+	vec_push(&m->past_tasks, t);
+	vec_push(&t.volumes, (struct leftover){ "p", "disk", 1, LEFTOVER_PLANNED });
+	vec_push(&m->tasks, t);
+	vec_push(&m->users, (struct user){ "ann", { USER_USER, "shop" }, true });
+	vec_push(&m->tokens, (struct user_token){ "ann", "ci", { { 1 } }, { USER_USER, "shop" }, 1, 2 });
+	vec_push(&m->allowed, (struct allowed){ "/bin/true" });
+}
+
 static struct model *filled(void)
 {
 	struct model_member member = { .node = 1, .incarnation = { { 1 } } };
@@ -248,6 +263,7 @@ static struct model *filled(void)
 	fill_storage(m);
 	fill_operation(m);
 	fill_backups(m);
+	fill_users(m);
 	return m;
 }
 

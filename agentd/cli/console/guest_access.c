@@ -4,6 +4,7 @@
 
 #include "spec/spec.h"
 
+#include <fcntl.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -30,6 +31,27 @@ int reach_find_screen(struct cli *cli, struct reply *ret)
 			 cli->verb->name, cli->args[0]);
 }
 
+/* The agent's copy of the socket does not block, and shares that with this one. */
+static int ask_agent_to_connect(struct cli *cli, int *ret_fd)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	char what[16] = "vnc";
+	int ret;
+
+	if (strcmp(cli->verb->name, "vnc") != 0)
+		snprintf(what, sizeof(what), "serial%s", cli->n_args > 1 ? cli->args[1] : "0");
+	ret = cli_call(cli, METHOD_GUEST_CONSOLE,
+		       json_pack("{s:s, s:s}", "name", cli->args[0], "open", what), &r);
+	if (ret)
+		return ret;
+	*ret_fd = cli->client.ops->take_fd(cli->client.ctx);
+	if (fcntl(*ret_fd, F_SETFL, 0) < 0)
+		return cli_error(cli, 1,
+				 "guest %s %s: it has left this node; run the command again",
+				 cli->verb->name, cli->args[0]);
+	return 0;
+}
+
 int reach_connect(struct cli *cli, const char *path, int *ret_fd)
 {
 	const char *verb = cli->verb->name, *guest = cli->args[0];
@@ -46,6 +68,8 @@ int reach_connect(struct cli *cli, const char *path, int *ret_fd)
 	failure = errno;
 	if (s >= 0)
 		close(s);
+	if (failure == EACCES && cli->connected && cli->client.ops->take_fd)
+		return ask_agent_to_connect(cli, ret_fd);
 	if (failure == EACCES)
 		return cli_error(cli, reply_exit_code(REPLY_DENIED),
 				 "guest %s %s: permission denied: become root or join the "

@@ -97,6 +97,8 @@ static void show(struct cli *cli, const struct reply *r)
 	show_line(cli, "guest", cli_str(g, "name"));
 	show_linef(cli, "state", "%s%s%s", buf_cstr(&state), *node ? " on " : "", node);
 	show_line(cli, "wanted", cli_str(g, "desired"));
+	if (*cli_str(g, "group"))
+		show_line(cli, "group", cli_str(g, "group"));
 	if (!strcmp(cli_str(g, "recovery"), "pending"))
 		show_line(cli, "held back", "not restored yet; `domus cluster restore` names what it lacks");
 	if (json_object_get(g, "installation"))

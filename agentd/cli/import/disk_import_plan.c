@@ -2,6 +2,8 @@
  * Chooses for each disk of a foreign file how it becomes a volume. */
 #include "disk_import.h"
 
+#include "cli/upload.h"
+
 #include "cli/guest/definition.h"
 #include "spec/spec.h"
 
@@ -219,11 +221,9 @@ int bring_plan(struct bring *b)
 	const json_t *sources = json_object_get(b->read, "sources");
 	int ret = 0;
 
-	if (geteuid() != 0 && !cli_flag(b->cli, OPT_DRY_RUN) &&
-	    (cli_flag(b->cli, OPT_ADOPT) || cli_flag(b->cli, OPT_IMPORT)))
+	if (!cli_flag(b->cli, OPT_DRY_RUN) && cli_flag(b->cli, OPT_ADOPT) && !cli_is_root(b->cli))
 		return cli_error(b->cli, reply_exit_code(REPLY_DENIED),
-				 "guest %s: only root may adopt or import files",
-				 b->cli->verb->name);
+				 "guest %s: only root may adopt files", b->cli->verb->name);
 	for (size_t i = 0; ret == 0 && i < json_array_size(sources); i++) {
 		struct brought *one = vec_add(&b->all);
 

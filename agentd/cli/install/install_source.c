@@ -2,6 +2,8 @@
  * What a guest is installed from, and which system that holds. */
 #include "install.h"
 
+#include "cli/upload.h"
+
 #include "base/mem.h"
 #include "base/url.h"
 #include "spec/spec.h"
@@ -43,7 +45,7 @@ static int reach_iso_volume(struct install *in, const json_t *volume)
 		s->place = buf_take(&path);
 		return 0;
 	}
-	if (geteuid() != 0 || strcmp(cli_str(volume, "access"), "not-in-use")) {
+	if (!cli_is_root(in->cli) || strcmp(cli_str(volume, "access"), "not-in-use")) {
 		install_say(in, "volume %s cannot be read now, so only its name tells its system",
 			    s->given);
 		return 0;

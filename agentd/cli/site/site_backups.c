@@ -30,7 +30,7 @@ static int read_passphrase(struct site_plan *p, struct statement *s,
 	int rc;
 
 	*ret = '\0';
-	if (!file || geteuid())
+	if (!file || !p->is_root)
 		return 0;
 	_cleanup_(mem_freep) char *path = site_path(p->site, file);
 

@@ -113,7 +113,7 @@ int site_plan_fence_device(struct site_plan *p, struct statement *s)
 		return ret;
 	if (!model_node_named(p->model, d.node))
 		return site_lacks(p, s, "node");
-	if (geteuid()) {
+	if (!p->is_root) {
 		site_add(p, SITE_OTHER, s->kind, d.node, "only root can compare them");
 		return 0;
 	}

@@ -182,6 +182,7 @@ static int define(struct site_plan *p, struct statement *s)
 	claim_uuid(p, s);
 	claim_volumes(p, spec);
 	site_mind_new_guest(p, spec);
+	site_mind_kernel(p, NULL, spec);
 	c = site_add(p, SITE_ADD, "guest", spec->name, "from %s", s->file);
 	site_say(c, "guest", "define", "-", NULL);
 	site_pass(c, s, s->cli.n_args, OPT(ORIGIN));
@@ -243,6 +244,7 @@ static int instantiate(struct site_plan *p, struct statement *s)
 		return ret;
 	check_copies(p, t.version, spec->name);
 	site_mind_new_guest(p, spec);
+	site_mind_kernel(p, NULL, spec);
 	c = site_add(p, SITE_ADD, "guest", spec->name, "an instance of %s", t.title);
 	site_say(c, "template", "instance", t.title, spec->name, NULL);
 	site_pass(c, s, first_setting(s), OPT(THIN));
@@ -352,6 +354,7 @@ static int edit(struct site_plan *p, struct statement *s, const json_t *g)
 		return 0;
 	}
 	site_mind_edit(p, g, spec);
+	site_mind_kernel(p, definition_next(g), spec);
 	c = site_add(p, SITE_CHANGE, "guest", spec->name, NULL);
 	buf_str(&c->details, lines.data);
 	site_say(c, "guest", "edit", spec->name, "-", takes_a_disk(runs, spec) ? "--later" : NULL,

@@ -2,6 +2,8 @@
  * From a site's statements to its changes: the order of the passes, and the rules. */
 #include "site_plan.h"
 
+#include "cli/upload.h"
+
 #include "cli/plan/plan.h"
 
 #include "base/clock.h"
@@ -281,6 +283,7 @@ int site_plan(struct cli *cli, const struct site *site, site_changes *ret, struc
 			       .site = site,
 			       .changes = ret,
 			       .paced_id = cli->client.last_id,
+			       .is_root = cli_is_root(cli),
 			       .templates = json_object(),
 			       .guests = json_object() };
 	int rc = fetch(&p, ret_stamp) ?: plan_hosts(&p) ?: plan_guests(&p);
@@ -290,6 +293,8 @@ int site_plan(struct cli *cli, const struct site *site, site_changes *ret, struc
 			     ?: each(&p, "backup-job", site_plan_backup_job);
 	if (rc == 0)
 		rc = each(&p, "timing", site_plan_timing) ?: each(&p, "guard", site_plan_guard);
+	if (rc == 0)
+		site_mind_rights(&p);
 	if (rc == 0 && !site->restores)
 		name_others(&p);
 	model_free(p.model);

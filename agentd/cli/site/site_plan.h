@@ -12,6 +12,7 @@ struct site_plan {
 	struct cli *cli;
 	const struct site *site;
 	site_changes *changes;
+	bool is_root;
 	/* The next five are the cluster as the changes so far would leave it. */
 	struct model *model;     /* its guests, nodes, facts and rules */
 	json_t *pools, *volumes; /* as pool.list and volume.list give them */
@@ -56,6 +57,10 @@ void site_mind_undefine(struct site_plan *p, const json_t *guest);
 void site_mind_start(struct site_plan *p, const json_t *guest);
 void site_mind_drill(struct site_plan *p, const json_t *repository);
 void site_mind_resize(struct site_plan *p, const json_t *volume);
+
+/* site_rights.c: the obstacles for others than root. @old is the guest's definition so far, or NULL. */
+void site_mind_kernel(struct site_plan *p, const json_t *old, const struct guest_spec *spec);
+void site_mind_rights(struct site_plan *p);
 
 #define site_add(plan, ...) site_changes_add((plan)->changes, __VA_ARGS__)
 /* Appends words to its command, up to NULL. */

@@ -90,7 +90,7 @@ static int compare_params(struct site_plan *p, struct statement *s, const char *
 	size_t i;
 	int ret;
 
-	if (geteuid()) {
+	if (!p->is_root) {
 		site_add(p, SITE_OTHER, s->kind, s->cli.args[0],
 			 "only root can compare its parameters");
 		return 0;

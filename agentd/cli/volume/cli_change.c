@@ -10,6 +10,7 @@
 #include "base/mem.h"
 #include "base/url.h"
 #include "cli/text.h"
+#include "cli/upload.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -253,6 +254,13 @@ static int run_import(struct cli *cli)
 	volume_add_format(cli, params);
 	if (cli_flag(cli, OPT_SHA256))
 		json_object_set_new(params, "sha256", json_string(cli->options[OPT_SHA256]));
+	if (cli_flag(cli, OPT_NO_WAIT) && !url_is(cli->args[0]) && !cli_is_root(cli))
+		ret = cli_fail(cli, REPLY_DENIED, "image import: only root may import a file with --no-wait");
+	ret = ret ?: upload_if_needed(cli, params);
+	if (ret) {
+		json_decref(params);
+		return ret;
+	}
 	return volume_order(cli, METHOD_IMAGE_IMPORT, params, &v, "imported the image as volume @", volume_create_look);
 }
 

@@ -41,6 +41,17 @@ void runner_poll(struct runner *r)
 		env_defer(&r->conf.env, &r->look, look, r);
 }
 
+void runner_submitting(struct runner *r)
+{
+	r->submissions++;
+}
+
+void runner_submitted(struct runner *r)
+{
+	r->submissions--;
+	runner_poll(r);
+}
+
 static struct process *add_process(struct runner *r, uint64_t id, struct notice result)
 {
 	struct process *p = mem_new(struct process);
@@ -193,7 +204,7 @@ static void look(void *ctx)
 
 	vec_each(t, &m->tasks)
 		if (t->state == TASK_RUNNING && id_equal(&t->incarnation, &r->conf.incarnation) &&
-		    !has_process(r, t))
+		    !has_process(r, t) && !r->submissions)
 			add_process(r, t->id, NOTICE(CAUSE_TASK_AGENT_GONE));
 	for (size_t i = r->processes.n; i-- > 0;) {
 		struct process *p = r->processes.v[i];

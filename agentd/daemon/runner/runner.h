@@ -36,6 +36,12 @@ int runner_check(const struct runner *r, const struct peer *caller, struct err *
  */
 void runner_start(struct runner *r, uint64_t id, const struct peer *caller, const char *command,
 		  const char *follower);
+/*
+ * A submission is under way from the first of these calls to the second. Its task may be in the
+ * model before runner_start is called, and is not lost then.
+ */
+void runner_submitting(struct runner *r);
+void runner_submitted(struct runner *r);
 /* The model may have changed. */
 void runner_poll(struct runner *r);
 /* If process @pid is a task's: who has submitted it, with `task` set. Else NULL. */

@@ -8,6 +8,7 @@
 struct runner {
 	struct runner_conf conf;
 	VEC(struct process *) processes;
+	unsigned submissions; /* under way */
 	struct env_timer *look;
 	/* logs.c */
 	struct side_calls calls;

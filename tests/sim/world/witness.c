@@ -134,7 +134,7 @@ static const char *command_stray(const struct command *c)
 
 	rest.reason[0] = '\0';
 	rest.actor = (struct actor){ 0 };
-	rest.as_of = 0;
+	rest.as_of = rest.by_task = 0;
 	return stray_in(&command_record, &rest) ?: stray_in(&command_lists, c);
 }
 

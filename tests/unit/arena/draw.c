@@ -17,10 +17,10 @@ static const struct {
 	const char *key, *choices[CHOICES_MAX];
 } texts[] = {
 	{ "", { "a", "b", "c", "" } },
-	{ "text", { "", "", "/a", "/b", "n2", "it broke", LONG_TEXT } },
+	{ "text", { "", "", "all", "/a", "/b", "n2", "it broke", LONG_TEXT } },
 	{ "detail",
 	  { "", "a", "b", "c", "dir", "dir", "drbd", "domus", "pacemaker", "nobody", "present",
-	    "missing", "none", "pending", "drill", "clone", "guest", "volume" } },
+	    "missing", "none", "pending", "drill", "clone", "guest", "volume", "user" } },
 	{ "format", { "", "", "qcow2" } },
 	{ "job.at", { "02:30" } },
 	{ "job.tz", { "UTC0" } },
@@ -117,6 +117,8 @@ static void draw_field(struct draw *d, const struct field *f, struct command *c)
 		*(bool *)member = !below(d, strcmp(f->key, "ok") ? 4 : 2);
 	else if (f->type == FIELD_ENUM)
 		*(int *)member = (int)below(d, f->max);
+	else if (f->type == FIELD_ID && !strcmp(f->key, "secret_sum"))
+		((struct id *)member)->b[0] = 1;
 	else if (f->type == FIELD_ID && n)
 		*(struct id *)member = n->incarnation;
 }

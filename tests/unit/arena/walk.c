@@ -44,7 +44,7 @@ static void content_of(const struct model *m, struct buf *out)
 	struct map_iter it = { 0 };
 	struct guest *g;
 
-	shallow.events.n = 0;
+	shallow.events.n = shallow.tasks.n = shallow.past_tasks.n = 0;
 	copy = model_copy(&shallow);
 	copy->index = copy->next_event = copy->timing.index = 0;
 	copy->time_us = 0;
