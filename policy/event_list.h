@@ -62,8 +62,6 @@ EVENT(ALLOW_ADDED, "allow.added", INFO, "others than root may name {path}", "pat
 EVENT(ALLOW_REMOVED, "allow.removed", INFO, "only root may name {path} again", "path")
 
 /* Tasks with a process; the subject is the cluster, or what the task has left behind */
-EVENT(TASK_STARTED, "task.started", INFO, "task {task} ({kind} {object}) started", "#task", "kind",
-      "object")
 EVENT(TASK_DONE, "task.done", INFO, "task {task} ({kind} {object}) is done", "#task", "kind",
       "object")
 EVENT(TASK_FAILED, "task.failed", WARNING, "task {task} ({kind} {object}) failed[: {cause}]",

@@ -22,10 +22,10 @@ static struct line object_name(const struct task_object *o)
 	return LINE(o->pool, o->pool[0] ? "/" : "", o->name);
 }
 
-/* A task that has claimed nothing has changed nothing. Tracked work has events of its own. */
+/* An apply from cron that finds nothing to do is no news. Tracked work has events of its own. */
 static void tell(struct model *m, const struct task *t, enum event_kind kind, struct notice cause)
 {
-	if (t->node && t->object.type != OBJECT_NONE)
+	if (t->node && t->object.type != OBJECT_NONE && (t->has_changed || kind != EVENT_TASK_DONE))
 		event_add(m, m->cluster,
 			  notice_because(NOTICE_OF(kind, NUM(t->id), task_kind_text(t->kind),
 						   object_name(&t->object).text),
@@ -174,8 +174,6 @@ int apply_task_claim(struct model *m, const struct command *c, struct err *ret_e
 	leftovers_drop_planned(t);
 	if (c->ok && o.type == OBJECT_GUEST && !t->defined)
 		STRCPY(t->new_guest, o.name);
-	if (is_first)
-		tell(m, t, EVENT_TASK_STARTED, NO_NOTICE);
 	return 0;
 }
 
@@ -265,6 +263,7 @@ void tasks_follow(struct model *m, const struct command *c)
 	for (size_t i = 0; i < m->tasks.n;) {
 		struct task *t = &m->tasks.v[i];
 
+		t->has_changed |= c && c->by_task == t->id && c->kind != CMD_TASK_CLAIM;
 		if (t->node)
 			leftovers_follow(m, t, c);
 		else if (t->state == TASK_RUNNING)

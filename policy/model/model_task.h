@@ -104,6 +104,7 @@ struct task {
 	/* A guest that is removed with the volumes, if the task defines it and nobody starts it. */
 	char new_guest[MODEL_NAME_MAX];
 	bool defined;
+	bool has_changed; /* anything but its own record */
 };
 typedef VEC(struct task) task_list;
 

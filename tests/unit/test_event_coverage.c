@@ -44,10 +44,10 @@ static const char *const bookkeeping[COMMAND_KIND_MAX] = {
 	[CMD_POOL_SEEN] = "a node's first look",
 	[CMD_REPOSITORY_SEEN] = "a node's first look",
 	[CMD_REPOSITORY_STORED] = "a routine copy of the configuration",
-	[CMD_TASK_SUBMIT] = "a task is news once it has claimed something",
-	[CMD_TASK_CLAIM] = "only a task's first claim is news",
+	[CMD_TASK_SUBMIT] = "a task's changes and its end are the news",
+	[CMD_TASK_CLAIM] = "a lock",
 	[CMD_TASK_CANCEL] = "of a task that has claimed nothing",
-	[CMD_TASK_END] = "of a task that has claimed nothing",
+	[CMD_TASK_END] = "of a task that has changed nothing",
 	[CMD_TASK_DISCARD] = "a step of a task",
 	[CMD_TASK_KEEP] = "a step of a task",
 };

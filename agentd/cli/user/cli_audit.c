@@ -195,6 +195,8 @@ static int run_audit(struct cli *cli)
 		return ret;
 	if (!ask_node(&s, NULL, &here))
 		return cli_tell_refusal(cli, &here);
+	if (!cli_flag(cli, OPT_JSON))
+		cli_warn_old(cli, &status);
 	ask_others(&s, status.result);
 	print(&s, &status);
 	return 0;

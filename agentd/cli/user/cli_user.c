@@ -124,10 +124,12 @@ static int run_whoami(struct cli *cli)
 	int ret = cli_call(cli, METHOD_WHOAMI, NULL, &r);
 	const char *token = cli_str(r.result, "token");
 
-	if (ret == 0 && !cli_json(cli, &r))
-		cli_say(cli, "%s: role %s, groups %s%s%s", cli_str(r.result, "name"),
-			cli_str(r.result, "role"), groups_of(r.result).text,
-			*token ? ", by token " : "", token);
+	if (ret || cli_json(cli, &r))
+		return ret;
+	cli_warn_old(cli, &r);
+	cli_say(cli, "%s: role %s, groups %s%s%s", cli_str(r.result, "name"),
+		cli_str(r.result, "role"), groups_of(r.result).text, *token ? ", by token " : "",
+		token);
 	return ret;
 }
 
