@@ -56,9 +56,12 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 		buf_str(text, "another profile was chosen in the meantime");
 		return FOLLOW_FAILED;
 	}
-	if (!node)
+	if (!node && cli_int(r->result, "token_ms"))
 		return FOLLOW_DONE;
-	buf_printf(text, "waiting for the guard of %s", node);
+	if (node)
+		buf_printf(text, "waiting for the guard of %s", node);
+	else
+		buf_str(text, "waiting for corosync");
 	return FOLLOW_ON;
 }
 
