@@ -527,7 +527,7 @@ A volume is a guest's disk. _POOL_ defaults to *default*. *domus-storage*(7) has
 	Revert disks and definition to a snapshot; the guest must be stopped. *All writes since the snapshot are lost.* Later snapshots are kept.
 
 *image import* _FILE_|_URL_ [_POOL_/]_NAME_ [*--format* raw|qcow2|iso] [*--sha256* _SUM_]
-	Create a volume from a disk image on this node or at an http or https URL. Requires root, because the agent reads the file.
+	Create a volume from a disk image on this node or at an http or https URL. Others than root can import only files of up to 128 MiB, and the URLs of *allow list*.
 	The image may be raw, qcow2, vmdk, vhd, vhdx, vdi or an archive with a disk (ova), also compressed with gzip, xz or zstd.
 	A name that ends in .iso, or *--format iso*, creates a read-only volume for any number of guests.
 
@@ -679,4 +679,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-rules*(5), *domus-site*(5), *domus-alerts*(7), *domus-api*(7), *domus-backup*(7), *domus-cluster*(7), *domus-copies*(7), *domus-events*(7), *domus-fencing*(7), *domus-formats*(7), *domus-guard*(7), *domus-history*(7), *domus-install*(7), *domus-migration*(7), *domus-storage*(7), *domus-template*(7), *domus-timing*(7), *domus-update*(7)
+*domus-guest*(5), *domus-rules*(5), *domus-site*(5), *domus-alerts*(7), *domus-api*(7), *domus-backup*(7), *domus-cluster*(7), *domus-copies*(7), *domus-events*(7), *domus-fencing*(7), *domus-formats*(7), *domus-guard*(7), *domus-history*(7), *domus-install*(7), *domus-migration*(7), *domus-storage*(7), *domus-task*(7), *domus-template*(7), *domus-timing*(7), *domus-update*(7), *domus-users*(7)

@@ -26,7 +26,7 @@ is down they are not monitored. The other nodes wait 30 seconds for it, and then
 	Default: /run/domus.
 
 *--state-dir* _DIR_
-	The ledger (ledger.db) and the history of load (history.db). Keep it on a local disk. Default: /var/lib/domus.
+	The ledger (ledger.db), the history of load (history.db), the audit log (audit/) and the logs of tasks (tasks/). Keep it on a local disk. Default: /var/lib/domus.
 
 *--fence-dir* _DIR_
 	Where fence agents are found. Default: /usr/sbin.

@@ -1,9 +1,10 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Measures what the history of load costs, and an agent's memory: three nodes, with all guests on n1.
+"""Measures what a task and the history of load cost, and an agent's memory: three nodes, with all guests on n1.
 
 The guests are real QEMU processes with a disk and a NIC, whose CPU is halted. Each node begins with the file that a year of
-100 busy guests leaves. RUNS=N: the runs of each measurement (default 3). The figures go to BUILD/figures/tasks.json.
+100 busy guests leaves. RUNS=N: the runs of each measurement (default 3); ONLY=tasks leaves the history out.
+The figures go to BUILD/figures/tasks.json.
 """
 
 from __future__ import annotations
@@ -26,16 +27,19 @@ sys.dont_write_bytecode = True
 HERE = Path(__file__).resolve().parent
 sys.path[:0] = [str(HERE.parent / "lab"), str(HERE.parent)]
 
+import history  # noqa: E402
 from clusterkit import Cluster  # noqa: E402
 from demo_measure import Figures, cpu_seconds  # noqa: E402
 from demo_text import table  # noqa: E402
 from figures import write  # noqa: E402
 from labkit import Lab, LabError, Node, domus, wait_for  # noqa: E402
 from labproc import stat_fields  # noqa: E402
+from updatekit import released_agent  # noqa: E402
 
 RUNS = int(os.environ.get("RUNS") or 3)
 GUESTS, FEW_GUESTS = 100, 30
 MINUTE_S = 60
+CLONES = 7                                          # for each of RUNS
 SHORT_S = 10
 FAST_INTERVAL_S = 2
 ROUNDS = 10                                         # of one second each, before the memory is read
@@ -44,6 +48,9 @@ TIERS = ((1, 1500), (30, 1536), (360, 1468))        # as in agentd/history/tiers
 # The most of each metric of a busy guest: two CPUs, their wait, memory, bytes and requests of its disks, bytes of its NICs.
 BUSY = (2 * 10**6, 10**5, 8 << 30, 20 << 20, 20 << 20, 2000, 2000, 10 << 20, 10 << 20)
 TITLES = {
+    "task.clone_ms": ("a linked clone, as a task", ""),
+    "task.released_clone_ms": (f"  at {history.LAST_RELEASE}", ""),
+    "task.overhead_ms": ("  the difference", "<= 100"),
     "history.cpu_percent": (f"history of {GUESTS} guests, of one core", "<= 1"),
     "history.qemu_cpu_percent": ("  of which in QEMU", ""),
     "history.agent_cpu_percent": ("the whole agent with its children", ""),
@@ -210,17 +217,49 @@ def measure_history(lab: Lab, figures: Figures, year: Path) -> None:
     measure_cpu(cluster, figures, year)
 
 
+def form(lab: Lab, agent: Path | None) -> None:
+    """A cluster of these agents, with the guest gold."""
+    lab.up(3, agents=False)
+    for node in lab.nodes:
+        node.install(agent)
+        node.agent("start")
+    Cluster(lab).form()
+    domus(lab.nodes[0], "volume", "create", "gold", "1M")
+    domus(lab.nodes[0], "guest", "define", "-", stdin=json.dumps({"name": "gold", "memory_mib": 16, "disks": [{"volume": "gold"}]}))
+
+
+def measure_overhead(lab: Lab, old: Lab, figures: Figures) -> None:
+    """Two clusters take turns, each with its own command line."""
+    agent = released_agent(lab.build, history.LAST_RELEASE, "domus", "domus-keep", "domus-launch")
+    form(lab, None)
+    form(old, agent)
+    for number in range(CLONES * RUNS):
+        took = []
+        for one, program in ((lab, lab.program("domus")), (old, agent.with_name("domus"))):
+            began = time.monotonic()
+            one.nodes[number % 3].exec(str(program), "guest", "clone", "gold", f"c{number}", "--thin")
+            took.append(time.monotonic() - began)
+        for name, seconds in (("clone", took[0]), ("released_clone", took[1]), ("overhead", took[0] - took[1])):
+            figures.add_ms(f"task.{name}_ms", seconds)
+    if sum(task["kind"] == "clone" for task in domus(lab.nodes[0], "task", "list", "--all", "--current")) != CLONES * RUNS:
+        raise LabError("the clones were no tasks")
+    old.down()
+
+
 def main() -> int:
     """Measures, prints, writes; whatever happens, the lab is taken down."""
-    lab, figures = Lab("bench-tasks"), Figures()
+    lab, old, figures = Lab("bench-tasks"), Lab("bench-tasks-old"), Figures()
     try:
+        measure_overhead(lab, old, figures)
         with tempfile.TemporaryDirectory() as folder:
-            measure_history(lab, figures, Path(folder) / "history.db")
+            if os.environ.get("ONLY") != "tasks":
+                measure_history(lab, figures, Path(folder) / "history.db")
     except LabError as error:
         print(f"bench: {error}", file=sys.stderr)
         return 1
     finally:
         lab.down()
+        old.down()
     table(("", "median", "min", "max", "runs", "aim"), figures.rows(TITLES))
     write(lab.build, "tasks", figures.summary())
     return 0

@@ -13,8 +13,11 @@ import shutil
 import pytest
 
 import figures
-from labkit import domus
+import history
+from clusterkit import REFUSED, Cluster, refusal
+from labkit import domus, wait_for
 from taskkit import WAYS, await_none, begin, belongings, strike
+from updatekit import released_agent
 
 STRIDE = int(os.environ.get("STRIDE") or 1)
 DELETE = "guest delete new --disks"
@@ -97,3 +100,26 @@ def test_each_step(cluster, leftovers, kind, way):
         if not struck:
             break
     assert entries > 1
+
+
+def test_beside_agents_of_the_last_release(make_lab, build):
+    """Until the last agent is updated, a clone runs in the client on old and new nodes, and there are no users."""
+    lab, agent = make_lab(3, agents=False), released_agent(build, history.LAST_RELEASE, "domus-keep", "domus-launch")
+    for node in lab.nodes:
+        node.install(agent)
+        node.agent("start")
+    cluster = Cluster(lab)
+    cluster.form()
+    cluster.define("gold")
+    for updated in lab.nodes:
+        for node in lab.nodes:
+            run(node, f"guest clone gold new; {DELETE}")
+        updated.install(None)
+        updated.agent("restart")
+        cluster.settle()
+        if updated.name != "n3":
+            assert domus(updated, "task", "list") == []
+            assert refusal(lambda: domus(updated, "user", "create", "anna")).status == REFUSED
+    wait_for(lambda: cluster.ask("status")["level"] == 9, 20, "the level does not rise")
+    run(lab.nodes[0], "guest clone gold new; user create anna")
+    assert [task["kind"] for task in domus(lab.nodes[0], "task", "list")] == ["clone"]

@@ -10,7 +10,7 @@ domus-install - install a guest from an ISO, a cloud image or the network
 
 # DESCRIPTION
 
-The command creates a disk and a definition that suit the operating system, starts the guest, and waits until the guest boots from its disk. Run it as root, on any node.
+The command creates a disk and a definition that suit the operating system, starts the guest, and waits until the guest boots from its disk. Run it on any node, as root or as an operator (*domus-users*(7)).
 
 ```
 domus guest install web1 --image debian-13-genericcloud-amd64.qcow2 --ssh-key key.pub
@@ -123,7 +123,7 @@ In each case the answer ISO is ejected, and its volume is overwritten and delete
 
 The command then waits up to 45 s for the guest's IP address, and prints it with the user to log in as. It does not wait with *--no-wait*, without a NIC, or for a cloud image without a login. The exit status is 0 either way; see ADDRESSES in *domus-guest*(5).
 
-The waiting command cancels the installation on Ctrl-C, on SIGTERM, when the guest cannot start, and after *--timeout* _TIME_ (90s, 30min, 2h; default: 4h with answers, none without). It then removes the guest and the volumes that it created, unless the installation is done by then.
+The waiting command cancels the installation on Ctrl-C, on SIGTERM, when the guest cannot start, and after *--timeout* _TIME_ (90s, 30min, 2h; default: 4h with answers, none without). It then removes the guest and the volumes that it created, unless the installation is done by then. After a hang-up it goes on as a task; see *domus-task*(7).
 
 # PACKAGES
 

@@ -13,7 +13,7 @@ domus alert set pager /usr/local/sbin/page key=@/root/pager.key
 domus alert test        # on each node: any of them may have to send
 ```
 
-Only root sets and removes recipients; the limit is 8. _KEY_=@_FILE_ takes the first line of a file. The values are kept in the cluster's state. They reach the program on its standard input, and only *ledger export* shows them again.
+Root and admins (*domus-users*(7)) set and remove recipients; the limit is 8. _KEY_=@_FILE_ takes the first line of a file. The values are kept in the cluster's state. They reach the program on its standard input, and only *ledger export* shows them again.
 
 *mail* *to=*_ADDRESSES_ [*from=*_ADDRESS_] [*sendmail=*_PATH_]
 	Passes a mail to _/usr/sbin/sendmail_, which postfix or msmtp-mta provide.

@@ -82,7 +82,13 @@ What a script or an operator may notice after an update from an earlier release:
 	For the same file, *guest define*, *image describe* and *import pacemaker* can give another disk order, bus, machine type, boot order or Secure Boot setting than before. Check with *--dry-run* before you define an existing guest again from its old file.
 
 *There are more commands*
-	*domus help all* and the completions list *cluster timing*, *cluster restore*, *guard test*, *pool accept*, *template define*, *repository*, and more subcommands of *backup*.
+	*domus help all* and the completions list *cluster timing*, *cluster restore*, *guard test*, *pool accept*, *template define*, *repository*, *task*, *user*, *token*, *allow*, *audit*, and more subcommands of *backup*.
+
+*A hang-up cancels nothing*
+	Once all agents are updated, a clone, restore, installation, apply or backup goes on when its terminal is lost or *domus* is killed. Ctrl-C and SIGTERM still cancel. See *domus-task*(7).
+
+*The group domus can import and restore*
+	Its members can now install guests, import small images, and restore from a repository. Each of their changes is in the audit log; see *domus-users*(7).
 
 *A restore keeps the volume names*
 	The restored data has the old name, and the replaced volume is _NAME_-replaced. The guest gets its facts back too. If the newest backup is damaged, missing or belongs to another guest of the same name, a restore without _ID_ stops. A guest that an earlier release restored has other names than its site file, and *apply* marks that with !.
