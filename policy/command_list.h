@@ -135,8 +135,8 @@ COMMAND(IMAGE_IMPORT, image_import, "image-import", 4,
 COMMAND(VOLUME_CANCEL, volume_cancel, "volume-cancel", 4, "pool name")
 /* policy; another node goes on with what is being done to the volume */
 COMMAND(VOLUME_AGAIN, volume_again, "volume-again", 4, "pool name size")
-/* executors; size: per cent that are done; of a migration (OP_SEND) since level 5 */
-COMMAND(REPORT_PROGRESS, report_progress, "report-progress", 4, "operation size")
+/* executors; size: per cent that are done; of a migration (OP_SEND) since level 5. epoch: of so many bytes, since level 9 */
+COMMAND(REPORT_PROGRESS, report_progress, "report-progress", 4, "operation size epoch")
 /* executors; size, free: bytes of the pool's place */
 COMMAND(REPORT_SPACE, report_space, "report-space", 4, "name size free")
 /* executors; node, incarnation: the life that wants to change the pool */

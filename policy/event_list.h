@@ -61,7 +61,7 @@ EVENT(GUEST_UNGROUPED, "guest.ungrouped", INFO, "left its group")
 EVENT(ALLOW_ADDED, "allow.added", INFO, "others than root may name {path}", "path")
 EVENT(ALLOW_REMOVED, "allow.removed", INFO, "only root may name {path} again", "path")
 
-/* Tasks with a process; the subject is the cluster, or what the task has left behind */
+/* Tasks with a process; the subject is the object, or what the task has left behind */
 EVENT(TASK_DONE, "task.done", INFO, "task {task} ({kind} {object}) is done", "#task", "kind",
       "object")
 EVENT(TASK_FAILED, "task.failed", WARNING, "task {task} ({kind} {object}) failed[: {cause}]",

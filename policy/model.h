@@ -463,6 +463,7 @@ struct volume {
 		char label[48];
 	} copies;
 	uint32_t per_cent;		/* of what is being done to it */
+	uint64_t work_bytes;		/* what @per_cent is of, while an import has not settled @size; since level 9 */
 	struct volume_task *task;	/* owned; NULL: nothing beyond what @state says */
 };
 

@@ -58,6 +58,7 @@ Options may appear anywhere after _COMMAND_.
 	For *guest start*, *stop*, *shutdown*, *destroy*, *reboot* and *reset* of one guest. If you have made the same request with _KEY_ in the last 24 hours, on any node,
 	the command changes nothing, waits for nothing, and exits with 0. So it can be run again after exit status 6. A different request with that key is refused with 4.
 	For *guest install*, *guest clone*, *template create*, *instance* and *delete*, *backup restore*, *cluster restore* and *apply*, the repeated command waits for the first one's task, and exits with its code.
+	It must have the same words, and a task that has failed keeps its key: give the next try a new one.
 
 *--socket* _SUFFIX_
 	Connect to the agent with this socket suffix, if several run on one host. The environment variable *DOMUS_SOCKET* does the same.
@@ -664,6 +665,8 @@ These codes are stable.
 :< no agent answers on this node
 |  *8*
 :< permission denied
+|  *130*, *143*
+:< in a shell: ended by Ctrl-C or SIGTERM
 
 # EXAMPLES
 

@@ -25,6 +25,7 @@ static void note(struct progress *p, const char *name, struct progress_sample no
 void progress_out(struct progress *p, const json_t *volume, int64_t now_us, struct buf *out)
 {
 	int64_t per_cent = cli_int(volume, "per_cent"), steps, us, left_us;
+	double bytes = (double)(cli_int(volume, "size") ?: cli_int(volume, "work_bytes"));
 
 	if (!json_is_object(volume) || per_cent < 0 || per_cent > 100)
 		return;
@@ -40,9 +41,10 @@ void progress_out(struct progress *p, const json_t *volume, int64_t now_us, stru
 	if (!steps || us <= 0)
 		return;
 	left_us = us / steps * (100 - per_cent);
-	buf_printf(out, " %.0f MiB/s, ",
-		   (double)cli_int(volume, "size") / (1 << 20) * (double)steps / 100 * US_PER_S /
-			   (double)us);
+	if (bytes > 0)
+		buf_printf(out, " %.0f MiB/s,",
+			   bytes / (1 << 20) * (double)steps / 100 * US_PER_S / (double)us);
+	buf_char(out, ' ');
 	text_duration(out, (left_us / US_PER_S + 1) * US_PER_S);
 	buf_str(out, " left");
 }

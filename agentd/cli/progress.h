@@ -17,7 +17,7 @@ struct progress {
 
 /*
  * Appends " [####......]", and the rate and the time left once there are two figures. @volume has
- * the keys name, size and per_cent. Appends nothing if it is no object, or at 0 %.
+ * the keys name, per_cent, and size or work_bytes. Appends nothing if it is no object, or at 0 %.
  */
 void progress_out(struct progress *p, const json_t *volume, int64_t now_us, struct buf *out);
 

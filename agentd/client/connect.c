@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define BLANKS     " \t\r\n"
+#define BLANKS     " \t\r\n\"'" /* and quotes */
 #define FILE_BYTES 4096
 
 /* An empty one, as from an unset shell variable, must not leave root with all its rights. */

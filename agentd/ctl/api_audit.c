@@ -17,9 +17,9 @@
 
 /* Steps of something that has its own record. */
 static const bool is_step[METHOD_MAX] = {
-	[METHOD_TASK_CLAIM] = true,         [METHOD_TASK_DISCARD] = true,
-	[METHOD_TASK_KEEP] = true,          [METHOD_LEDGER_EXPORT_PART] = true,
-	[METHOD_LEDGER_IMPORT_PART] = true, [METHOD_IMAGE_UPLOAD] = true,
+	[METHOD_TASK_DISCARD] = true,       [METHOD_TASK_KEEP] = true,
+	[METHOD_LEDGER_EXPORT_PART] = true, [METHOD_LEDGER_IMPORT_PART] = true,
+	[METHOD_IMAGE_UPLOAD] = true,
 };
 
 /* These come in bursts, and the number of keys would tell the length of a password. */

@@ -36,7 +36,8 @@ static bool is_counted_later(const struct model *m, const struct guest *g, const
 	return false;
 }
 
-void api_reasons_json(struct jsonw *j, const struct model *m, const struct guest *g)
+void api_reasons_json(struct jsonw *j, const struct model *m, const struct peer *peer,
+		      const struct guest *g)
 {
 	const struct reason *r;
 
@@ -45,7 +46,7 @@ void api_reasons_json(struct jsonw *j, const struct model *m, const struct guest
 	vec_each(r, &g->reasons) {
 		const struct event *ev = events_of_reason(m, g, r);
 
-		if (!ev && is_counted_later(m, g, r))
+		if (!rights_see_reason(peer, g, r) || (!ev && is_counted_later(m, g, r)))
 			continue;
 		jsonw_object(j);
 		count_json(ev, j);
@@ -167,7 +168,7 @@ void api_why(void *ctx, struct call *call)
 	jsonw_kv_str(j, "name", g->name);
 	api_node_json(j, "node", engine_model(api->engine), g->owner.node);
 	api_ready_json(j, g);
-	api_reasons_json(j, engine_model(api->engine), g);
+	api_reasons_json(j, engine_model(api->engine), &call->peer, g);
 	jsonw_kv_str(j, "state", api_guest_state(ctx, g));
 	jsonw_object_end(j);
 	call_answer(call);

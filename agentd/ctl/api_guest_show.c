@@ -76,13 +76,15 @@ static void last_move_json(const struct model *m, const struct last_move *last, 
 }
 
 /* The keys that lists have too. */
-static void brief_json(struct api *api, const struct guest *g, struct jsonw *j)
+static void brief_json(struct api *api, const struct peer *peer, const struct guest *g, struct jsonw *j)
 {
 	const struct model *m = engine_model(api->engine);
 	const struct reason *last = g->reasons.n ? &g->reasons.v[g->reasons.n - 1] : NULL;
 	const char *state = api_guest_state(api, g);
 	struct reason frozen = { 0 };
 
+	if (last && !rights_see_reason(peer, g, last))
+		last = NULL;
 	if (!strcmp(state, "frozen")) {
 		STRCPY(frozen.body.notice, notice_store(NOTICE_LEVEL, NOTICE(GUEST_FROZEN)).text);
 		last = &frozen;
@@ -178,7 +180,7 @@ static void guests_json(struct api *api, const struct call *call, bool info, str
 		if (!rights_see_guest(&call->peer, g))
 			continue;
 		jsonw_object(j);
-		brief_json(api, g, j);
+		brief_json(api, &call->peer, g, j);
 		if (info)
 			api_info_json(api, g, j);
 		if (call->params.usage) {
@@ -261,7 +263,7 @@ static void whole_json(struct api *api, const struct peer *peer, const struct gu
 	const struct model *m = engine_model(api->engine);
 
 	jsonw_object(j);
-	brief_json(api, g, j);
+	brief_json(api, peer, g, j);
 	jsonw_key(j, "domain");
 	domain_json(api, g, j);
 	jsonw_kv_u64(j, "epoch", g->owner.epoch);
@@ -274,7 +276,7 @@ static void whole_json(struct api *api, const struct peer *peer, const struct gu
 	last_move_json(m, &g->last_move, j);
 	machine_json(m, g, j);
 	jsonw_kv_u64(j, "operation", g->operation);
-	api_reasons_json(j, m, g);
+	api_reasons_json(j, m, peer, g);
 	jsonw_kv_u64(j, "revision", g->revision);
 	api_snapshots_json(j, m, g);
 	jsonw_key(j, "spec");

@@ -137,7 +137,7 @@ bool api_volume_size_ok(struct call *call);
 bool api_volume_name_ok(struct api *api, struct call *call, const char *pool, const char *name);
 
 /* Of a reason with time and index, as an object. */
-void api_reasons_json(struct jsonw *j, const struct model *m, const struct guest *g);	/* with the key "reasons" */
+void api_reasons_json(struct jsonw *j, const struct model *m, const struct peer *peer, const struct guest *g);	/* with the key "reasons" */
 /* A node's name, or null for 0. */
 void api_node_json(struct jsonw *j, const char *key, const struct model *m, uint32_t node);
 /* Whether a guest says that it is ready; null if it has no port for that. */

@@ -17,6 +17,7 @@ static void answer_submitted(struct call *call, uint64_t index)
 	struct jsonw *j = call_result(call);
 
 	runner_start(api->services.runner, index, &call->peer, command, call->params.follower);
+	call->peer.task = index; /* for its audit record */
 	jsonw_object(j);
 	jsonw_kv_u64(j, "index", index);
 	jsonw_object_end(j);

@@ -39,7 +39,7 @@ static void progress_json(struct jsonw *j, const struct volume *v)
 	jsonw_kv_str(j, "name", v->name);
 	jsonw_kv_u64(j, "per_cent", v->per_cent);
 	jsonw_kv_str(j, "pool", v->pool);
-	jsonw_kv_u64(j, "size", v->size);
+	jsonw_kv_u64(j, "size", v->size ?: v->work_bytes);
 	jsonw_object_end(j);
 }
 

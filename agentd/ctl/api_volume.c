@@ -395,6 +395,8 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 	if (v->medium)
 		jsonw_kv_bool(j, "read_only", true);
 	jsonw_kv_u64(j, "per_cent", v->per_cent);
+	if (v->work_bytes)
+		jsonw_kv_u64(j, "work_bytes", v->work_bytes);
 	jsonw_kv_str(j, "pool", v->pool);
 	if (!is_reached(m, v))
 		jsonw_kv_bool(j, "out_of_reach", true);

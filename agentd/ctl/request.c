@@ -28,7 +28,7 @@ int request_parse(const char *text, size_t len, struct request *ret, struct err 
 
 	*ret = (struct request){ .method = METHOD_INVALID };
 	if (len > PROTO_REQUEST_MAX)
-		return err_set(ret_err, -EBADMSG, "request: longer than %d bytes",
+		return err_set(ret_err, -EBADMSG, "request: longer than %zu bytes",
 			       PROTO_REQUEST_MAX);
 	if (!proto_depth_ok(text, len))
 		return err_set(ret_err, -EBADMSG, "request: nested deeper than %d",

@@ -153,6 +153,11 @@ static bool sees_since(const struct model *m, const struct peer *peer, const cha
 	return g && rights_see_guest(peer, g) && index >= g->grouped;
 }
 
+bool rights_see_reason(const struct peer *peer, const struct guest *g, const struct reason *r)
+{
+	return !rights_are_limited(peer) || r->index >= g->grouped;
+}
+
 /* The subject of other kinds may be a volume, a node or a job that has a guest's name. */
 bool rights_see_event(const struct model *m, const struct peer *peer, const struct event *e)
 {

@@ -20,6 +20,7 @@ int rights_check(const struct model *m, const struct call *call, struct err *ret
 bool rights_are_limited(const struct peer *peer);
 /* @g may be NULL. */
 bool rights_see_guest(const struct peer *peer, const struct guest *g);
+bool rights_see_reason(const struct peer *peer, const struct guest *g, const struct reason *r);
 bool rights_see_event(const struct model *m, const struct peer *peer, const struct event *e);
 bool rights_see_task(const struct model *m, const struct peer *peer, const struct task *t);
 

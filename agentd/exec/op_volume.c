@@ -67,6 +67,7 @@ static void moves_on(void *ctx, const struct storage_progress *p)
 	    (j->told.us && mono_diff_us(env_now(env), j->told) < PROGRESS_US))
 		return;
 	j->told = env_now(env);
+	c.epoch = j->x->conf.model->level >= 9 ? j->size : 0;
 	j->x->conf.events->report(j->x->conf.ctx, &c);
 }
 

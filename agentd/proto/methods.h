@@ -12,14 +12,14 @@
 #define DOMUS_VERSION "0.1.0"	/* of all programs; agents tell it to each other */
 
 /* Limits on what a client may send. */
-#define PROTO_REQUEST_MAX    (128 * 1024)	/* bytes of a request's JSON text */
+#define PROTO_REQUEST_MAX    ((size_t)128 * 1024)	/* bytes of a request's JSON text */
 #define PROTO_PARAMS_MAX     20			/* of one method */
 #define PROTO_DEPTH_MAX	     16			/* nested objects and arrays */
 #define PROTO_CONNECTIONS    64			/* of root, and as many of all others together; tasks are not counted */
 #define PROTO_UNDER_WAY	     16			/* unanswered requests of one connection */
 #define PROTO_RATE_PER_S     500		/* requests of one connection */
 #define PROTO_CHUNK_MAX	     (60 * 1024)	/* bytes of one message of a reply */
-#define PROTO_REPLY_MAX	     (16 * 1024 * 1024)
+#define PROTO_REPLY_MAX	     ((size_t)16 * 1024 * 1024)
 #define PROTO_SERVICE	     "domus"
 #define PROTO_SUFFIX_MAX     32
 #define PROTO_GROUP	     "domus"		/* its members have ROLE_HOSTS */
@@ -35,7 +35,7 @@
 #define PROTO_IMPORT_PART    (48 * 1024)	/* bytes in one request, that a client should send */
 #define PROTO_UPLOAD_PART    ((size_t)90 * 1024)	/* likewise, of image.upload */
 #define PROTO_UPLOAD_MAX     ((size_t)128 << 20)	/* of all uploads on a node together */
-#define PROTO_LOG_PART	     (24 * 1024)	/* bytes in one reply of task.log */
+#define PROTO_LOG_PART	     ((size_t)24 * 1024)	/* bytes in one reply of task.log */
 
 /* Between an agent and the process of its task. */
 #define PROTO_TASK_OPTION    "--task"

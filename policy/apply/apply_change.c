@@ -408,6 +408,7 @@ int apply_report_progress(struct model *m, const struct command *c, struct err *
 	if (c->size > 100)
 		return err_set(ret_err, -EINVAL, "more than all cannot be done");
 	v->per_cent = (uint32_t)c->size;
+	v->work_bytes = m->level >= 9 ? c->epoch : 0;
 	v->revision = m->index;
 	return 0;
 }

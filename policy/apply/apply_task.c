@@ -26,7 +26,7 @@ static struct line object_name(const struct task_object *o)
 static void tell(struct model *m, const struct task *t, enum event_kind kind, struct notice cause)
 {
 	if (t->node && t->object.type != OBJECT_NONE && (t->has_changed || kind != EVENT_TASK_DONE))
-		event_add(m, m->cluster,
+		event_add(m, t->object.name,
 			  notice_because(NOTICE_OF(kind, NUM(t->id), task_kind_text(t->kind),
 						   object_name(&t->object).text),
 					 cause));

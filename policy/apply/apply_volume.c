@@ -49,6 +49,7 @@ void volume_rest(struct model *m, struct volume *v)
 	v->operation = 0;
 	lookup_update_volume(m, v);
 	v->per_cent = 0;
+	v->work_bytes = 0;
 	v->revision = m->index;
 }
 

@@ -60,16 +60,16 @@ static enum task_state update_state(const struct model *m, const struct task *t)
 
 static const struct tracker {
 	enum object_type type;
-	enum task_state (*state)(const struct model *m, const struct task *t);
 	enum command_kind cancels;
+	enum task_state (*state)(const struct model *m, const struct task *t);
 	apply_fn *cancel;
 } trackers[TASK_KIND_MAX] = {
-	[TASK_MIGRATE] = { OBJECT_GUEST, migration_state, CMD_GUEST_STAY, apply_guest_stay },
-	[TASK_DRAIN] = { OBJECT_NODE, drain_state, CMD_NODE_ACTIVATE, apply_node_activate },
-	[TASK_BACKUP] = { OBJECT_GUEST, backup_state, CMD_BACKUP_CANCEL, apply_backup_cancel },
-	[TASK_IMPORT] = { OBJECT_VOLUME, volume_state, CMD_VOLUME_CANCEL, apply_volume_cancel },
-	[TASK_COPY] = { OBJECT_VOLUME, volume_state, CMD_VOLUME_CANCEL, apply_volume_cancel },
-	[TASK_UPDATE] = { OBJECT_CLUSTER, update_state, CMD_UPDATE_CANCEL, apply_update_cancel },
+	[TASK_MIGRATE] = { OBJECT_GUEST, CMD_GUEST_STAY, migration_state, apply_guest_stay },
+	[TASK_DRAIN] = { OBJECT_NODE, CMD_NODE_ACTIVATE, drain_state, apply_node_activate },
+	[TASK_BACKUP] = { OBJECT_GUEST, CMD_BACKUP_CANCEL, backup_state, apply_backup_cancel },
+	[TASK_IMPORT] = { OBJECT_VOLUME, CMD_VOLUME_CANCEL, volume_state, apply_volume_cancel },
+	[TASK_COPY] = { OBJECT_VOLUME, CMD_VOLUME_CANCEL, volume_state, apply_volume_cancel },
+	[TASK_UPDATE] = { OBJECT_CLUSTER, CMD_UPDATE_CANCEL, update_state, apply_update_cancel },
 };
 
 /* Zero, which is no tracked kind: the command begins nothing. */

@@ -510,6 +510,7 @@ static const struct field volume_rows[] = {
 	ROW(240, U32, volume, templates, .since = 8),
 	ROW(154, BOOL, volume, unmade, .since = 5),
 	ROW(6, BOOL, volume, was_failed, ALWAYS),
+	ROW(60, U64, volume, work_bytes, .since = 9),
 };
 const struct record_type volume_record = RECORD(volume, volume_rows);
 

@@ -45,6 +45,7 @@ def test_a_hang_up_detaches(cluster, gold):
         second = n3.exec("domus", "guest", "clone", "gold", "copy", check=False)
         assert second.returncode == REFUSED and f"task {task} (clone, by root)" in second.stderr
         assert re.search(rf"^{task} +clone +copy +running, 0 % +root +n1 ", n3.exec("domus", "task", "list").stdout, re.M)
+        assert f"task wait {task}" in n3.exec("domus", "node", "drain", "n1").stderr
         follow = begin(n3, "task", "log", task, "--follow")
     assert n3.exec("domus", "task", "wait", task).stdout == f"task {task} (clone copy) is done\n"
     assert follow.communicate(timeout=30)[0] == "copy is a clone of gold; start it with `domus guest start copy`\n"
@@ -65,7 +66,7 @@ def test_an_interrupted_task_leaves_nothing(cluster, gold, way, state, status):
         wait_for(lambda: (shown := cluster.ask("task", "show", task))["cancelled_by"] or shown["state"] == "lost", 30, "it runs on", 0.02)
         errors = clone.communicate(timeout=90)[1]
     assert clone.returncode == status if status else clone.returncode > 0
-    assert way == "ctrl-c" or f"task {task}" in errors
+    assert f"task {task}" in errors
     cluster.settle()
     assert cluster.ask("task", "show", task)["state"] == state
     domus(node, "guest", "clone", "gold", "copy")

@@ -55,7 +55,7 @@ def test_a_colleague_gets_one_guest(cluster):
         assert "bank" not in run(n1, "games", command), command
     assert "no such guest" in run(n2, "games", "guest start bank", 3)
     for command in ("status", "volume list", "guest delete web1 --disks", "guest group bank shop", "user set games groups=all", "audit",
-                    "guest start web1 --on n2", "guest migrate web1"):
+                    "guest start web1 --on n2", "guest migrate web1", "backup list"):
         assert "permission denied" in run(n1, "games", command, DENIED), command
     assert refusal(lambda: domus(n1, "user", "set", "games", "groups=")).status == 2
     assert refusal(lambda: domus(n1, "user", "set", "games", "role=operator")).status == REFUSED

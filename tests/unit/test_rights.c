@@ -75,9 +75,10 @@ static void try_method(struct fixture *f, enum method method, const char *guest)
 
 	buf_str(&params, "{");
 	for (const char *const *name = method_params(method); *name; name++) {
-		const char *value = strncmp(method_text(method), "task.", 5) || strcmp(*name, "id")
-					    ? quoted
-					    : "1";
+		const char *value =
+			strncmp(method_text(method), "task.", 5) != 0 || strcmp(*name, "id") != 0
+				? quoted
+				: "1";
 
 		for (size_t i = 0; i < ARRAY_SIZE(values); i++)
 			value = strcmp(values[i][0], *name) ? value : values[i][1];
@@ -161,6 +162,8 @@ static void test_own_guests_are_shown(void **state)
 	model_guest(f->engine.model, "ours")->grouped = 11;
 	try_method(f, METHOD_EVENTS, "ours");
 	assert_reply(f, "\"events\":[],\"last\":2");
+	try_method(f, METHOD_GUEST_SHOW, "ours");
+	assert_false(has(f, "ordered by root"));
 	request(f, "guest.start", "{\"name\":\"ours\",\"force\":true}");
 	assert_refused(f, REPLY_DENIED, "role operator");
 	f->engine.status.current = false;
@@ -171,8 +174,8 @@ static void test_own_guests_are_shown(void **state)
 
 static void ask_with_token(struct fixture *f, const char *method, const char *params)
 {
-	send(f,
-	     SAY("{\"method\":\"", method, "\",\"token\":\"" SECRET "\",\"params\":", params, "}"));
+	send(f, SAY("{\"method\":\"", method, "\",\"token\":\"", SECRET, "\",\"params\":", params,
+		    "}"));
 }
 
 static void test_a_token_has_no_more_than_its_user(void **state)

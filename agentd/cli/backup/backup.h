@@ -16,6 +16,7 @@ struct backup_view {
 	json_t *chosen;                /* of @list */
 	bool direct;                   /* --in names a path, which this process reads itself */
 	bool incomplete;               /* a place could not be read, and a warning has said so */
+	bool denied;                   /* the agent refuses this caller */
 	bool current;                  /* the agent has the majority */
 };
 

@@ -36,8 +36,10 @@ static json_t *ask_if_possible(struct cli *cli, struct backup_view *view, enum m
 {
 	_cleanup_(reply_clear) struct reply r = { 0 };
 
-	if (!cli_try(cli, method, params, &r))
+	if (!cli_try(cli, method, params, &r)) {
+		view->denied = cli->connected && r.code == REPLY_DENIED;
 		return NULL;
+	}
 	view->current = r.current;
 	return json_incref(r.result);
 }
@@ -209,6 +211,10 @@ int backup_gather(struct cli *cli, const char *guest, const char *in, struct bac
 	if (!in)
 		cli_warn_old(cli, &r);
 	backup_view_begin(cli, view);
+	if (view->denied)
+		return cli_fail(cli, REPLY_DENIED,
+				"backup %s: permission denied: a user with groups sees no backups",
+				cli->verb->name);
 	view->guests =
 		in ? ask_if_possible(cli, view, METHOD_GUEST_LIST, NULL) : json_incref(r.result);
 	view->guest = guest ? cli_member(view->guests, "name", guest) : NULL;

@@ -101,6 +101,20 @@ static int wait_alone(struct cli *cli, const char *node, struct reply *r)
 	return ret;
 }
 
+/* A task cannot move, and does not keep its host from shutting down. */
+static void warn_of_tasks(struct cli *cli, const char *node)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	const json_t *task;
+	size_t i;
+
+	cli_try(cli, METHOD_TASK_LIST, json_pack("{s:i}", "max", 1), &r);
+	json_array_foreach(r.result, i, task)
+		if (!strcmp(cli_str(task, "state"), "running") && !strcmp(cli_str(task, "node"), node))
+			cli_error(cli, 0, "warning: a task (%s) still runs on %s, and a power-off would end it; run `domus task wait %lld` first",
+				  cli_str(task, "kind"), node, (long long)cli_int(task, "id"));
+}
+
 /* "is empty" would be wrong while Pacemaker's guests are there. */
 static const char *outcome(const struct reply *r, const char *node, const char *done)
 {
@@ -158,6 +172,8 @@ static int empty(struct cli *cli, const char *node, enum method method, json_t *
 	}
 	if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s %s\n", node, wait ? outcome(&r, node, done) : ordered);
+	if (ret == 0 && wait)
+		warn_of_tasks(cli, node);
 	reply_clear(&r);
 	return ret;
 }

@@ -19,7 +19,7 @@ _NAME_.json
 
 Other files and subdirectories are not read. _/usr/share/doc/domus/examples_ has two complete examples.
 
-*domus export site* _DIRECTORY_ writes such a directory for a running cluster. Applying it changes nothing. It needs root and a new or empty directory. Parameters that may be secret go to files in _secrets/_, which git ignores. No data is exported: the lines of ISOs and of templates' disks name files in _images/_ that you supply. *domus guest export* prints one guest's file.
+*domus export site* _DIRECTORY_ writes such a directory for a running cluster. Applying it changes nothing. It needs root and a new or empty directory. Parameters that may be secret go to files in _secrets/_, which git ignores. No data is exported: the lines of ISOs and of templates' disks name files in _images/_ that you supply. Users, tokens and the groups of guests are no part of a site. *domus guest export* prints one guest's file.
 
 ```
 pool default /srv/domus

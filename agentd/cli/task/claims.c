@@ -8,7 +8,8 @@
 
 #include <string.h>
 
-#define CLEANING_S 120
+#define CLEANING_S  120
+#define PATIENCE_US (2 * US_PER_S)
 
 static int call(struct cli *cli, enum method method, json_t *params)
 {
@@ -20,13 +21,19 @@ static int call(struct cli *cli, enum method method, json_t *params)
 static enum verdict cleaned_look(struct follow *f, const struct reply *r, struct buf *text)
 {
 	long long id = cli_int(r->result, "id");
+	bool *has_told = f->ctx;
 
 	if (!cli_bool(r->result, "cleaning"))
 		return FOLLOW_DONE;
-	if (f->now_us - f->began_us < CLEANING_S * US_PER_S) {
-		buf_printf(text, "removing what task %lld has left behind", id);
-		return FOLLOW_ON;
+	if (f->now_us - f->began_us > PATIENCE_US && !*has_told) {
+		*has_told = true;
+		cli_error(f->cli, 0,
+			  "waiting until the leftovers of task %lld are removed; if %s is lost, it "
+			  "must first be back, fenced or confirmed off",
+			  id, cli_str(r->result, "node"));
 	}
+	if (f->now_us - f->began_us < CLEANING_S * US_PER_S)
+		return FOLLOW_ON;
 	buf_printf(text,
 		   "what task %lld has left behind is not removed yet; see `domus task show %lld`",
 		   id, id);
@@ -43,7 +50,8 @@ static int await_cleaning(struct cli *cli, int64_t id)
 			    .timeout_s = 2 * CLEANING_S,
 			    .wait_ms = 1000,
 			    .look = cleaned_look,
-			    .failed_code = EXIT_REFUSED };
+			    .failed_code = EXIT_REFUSED,
+			    .ctx = &(bool){ false } };
 
 	return follow(&f, &r);
 }

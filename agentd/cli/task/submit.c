@@ -123,7 +123,9 @@ static int follow_to_end(struct follower *f, const struct reply *submitted)
 	follower_run(f);
 	is_known = !f->detached && await_end(f, &r);
 	if (f->signal)
-		return 1;
+		return is_known && !strcmp(cli_str(r.result, "state"), "cancelled")
+			       ? task_tell_end(cli, r.result)
+			       : 1;
 	if (f->detaches && (f->detached || f->exit_code == 0))
 		return print_id(cli, submitted);
 	if (f->exit_code == 0 && ferror(cli->io->out))

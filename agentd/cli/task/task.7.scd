@@ -41,7 +41,7 @@ These commands run in a process that the local agent starts and supervises:
 
 That process has the caller's user, rights, working directory, environment and standard input. *domus* shows its output, asks its questions, and exits with its exit code. *--dry-run* needs no task.
 
-The list also has what the cluster does by itself, with the kinds *migrate*, *drain*, *backup*, *import* (of an image), *copy* (of a volume) and *update*. These have no process and no log; see *domus events*.
+The list also has what the cluster does by itself, with the kinds *migrate*, *drain*, *backup*, *import* (of an image), *copy* (of a volume) and *update*. These have no process, no node and no log; see *domus events*.
 Cancelling one is the same as *guest stay*, *node activate*, *backup cancel*, *volume cancel* or *cluster update --cancel*.
 
 # FOLLOWING AND CANCELLING
@@ -55,7 +55,7 @@ A hang-up, SIGKILL
 *--no-wait*
 	Print the task's id, once its checks and questions are over. With *--json* the result is {task}. For *guest install* and *guest create* the option means something else: the task ends as soon as the guest is started.
 
-A task is *running*, *done*, *failed*, *cancelled* or *lost*. It is lost if its process is killed, if its agent is restarted, or if its node goes down. No task is resumed: run the command again.
+A task is *running*, *done*, *failed*, *cancelled* or *lost*. It is lost if its process is killed, if its agent is restarted, or if its node goes down: that is, once the node is fenced or has been gone for 30 seconds. No task is resumed: run the command again.
 
 # WHAT A TASK LEAVES BEHIND
 
@@ -76,7 +76,8 @@ After *ledger force* or *ledger import* nothing is deleted, since a guest may ha
 # TWO TASKS AT ONCE
 
 Two tasks never change the same guest, template or volume, and only one *apply* or *cluster restore* runs at a time. The second is refused with exit code 4, and names the first.
-No task delays a failover. *cluster update* waits for a node's tasks before it updates that node.
+Other commands are not held back. If one starts, renames or changes a guest that is being restored, the restore fails at its end, and changes nothing.
+No task delays a failover. *node drain* and *node shutdown* warn of a node's tasks, and *cluster update* waits for them.
 
 # LIMITS
 
