@@ -11,7 +11,7 @@
 
 #define AUDIT_DAYS          90
 #define AUDIT_FILE_BYTES    ((int64_t)16 << 20)
-#define AUDIT_RECORD_BYTES  2048
+#define AUDIT_RECORD_BYTES  4096
 #define AUDIT_PAGE_BYTES    ((size_t)23 * 1024)
 #define AUDIT_RESERVE_BYTES (UINT64_C(128) << 20) /* of the file system, for the ledger */
 

@@ -9,7 +9,7 @@
 #include "phrasebook.h"
 #include "several.h"
 #include "suggest.h"
-#include "task/task.h"
+#include "cli/task/task.h"
 #include "text.h"
 #include "base/meant.h"
 

@@ -2,7 +2,7 @@
  * Adds a subcommand's conditions to its request. */
 #include "conditions.h"
 
-#include "task/task.h"
+#include "cli/task/task.h"
 
 #include <stdlib.h>
 #include <string.h>

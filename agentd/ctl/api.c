@@ -85,6 +85,17 @@ int api_authenticate(struct api *api, struct peer *peer, struct err *ret_err)
 	return rights_identify(engine_model(api->engine), s.clock_us, peer, ret_err);
 }
 
+/* Nothing that JSON would escape, so that no caller can make its audit record too long. */
+static const char *word_in(const json_t *request, const char *key)
+{
+	const char *text = json_string_value(json_object_get(request, key)) ?: "";
+
+	for (const char *c = text; *c; c++)
+		if ((unsigned char)*c <= ' ' || *c == '"' || *c == '\\')
+			return "?";
+	return text;
+}
+
 /* A task keeps the credential with which it was submitted. Only root's word about sudo means anything. */
 static int authenticate(void *ctx, struct call *call, struct err *ret_err)
 {
@@ -94,9 +105,9 @@ static int authenticate(void *ctx, struct call *call, struct err *ret_err)
 	if (!peer->task && token)
 		peer->token_sum = rights_token_sum(json_string_value(token) ?: "");
 	if (!peer->task && peer->uid == 0)
-		STRCPY(peer->sudo_user, json_string_value(json_object_get(root, "sudo_user")) ?: "");
+		STRCPY(peer->sudo_user, word_in(root, "sudo_user"));
 	if (!peer->task)
-		STRCPY(peer->from, json_string_value(json_object_get(root, "from")) ?: "");
+		STRCPY(peer->from, word_in(root, "from"));
 	return api_authenticate(ctx, peer, ret_err);
 }
 

@@ -68,7 +68,7 @@ def run(node, commands):
 def interrupt(cluster, node, command, way, entries):
     """False: the command has ended before that many entries."""
     other = cluster.others(node.name)[0]
-    goal = domus(other, "ledger", "status", "--current")["applied"] + entries
+    goal = domus(other, "status", "--current")["applied"] + entries
     with begin(node, *command.split()) as process:
         while process.poll() is None and domus(other, "ledger", "status")["applied"] < goal:
             pass

@@ -203,10 +203,11 @@ def test_an_operator_uses_repositories_but_no_paths(cluster, nas):
         [backup] = ids(cluster, "shift")
         assert backup in operator("backup", "list", "shift").stdout and operator("backup", "verify", "shift").returncode == 0
         for words in (("backup", "create", "shift", "--to", "/srv"), ("backup", "delete", "shift", backup, "--in", "/srv/nas"),
-                      ("backup", "restore", "shift"), ("repository", "create", "other", "/srv"), ("cluster", "restore", "/srv/nas")):
+                      ("backup", "restore", "shift", "--in", "/srv/nas"), ("repository", "create", "other", "/srv"), ("cluster", "restore", "/srv/nas")):
             said = operator(*words)
             assert said.returncode and ("root" in said.stderr or "Permission denied" in said.stderr), said
         assert ids(cluster, "shift") == [backup] and not Disks(cluster).files("shift-replaced")
+        assert operator("backup", "restore", "shift").returncode == 0
         assert operator("backup", "delete", "shift", backup).returncode == 0
         cluster.wait_event(f"deleted shift/{backup}", mark)
     finally:

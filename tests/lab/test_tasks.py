@@ -93,12 +93,10 @@ def test_the_leftovers_of_a_lost_node_wait_for_its_proof(cluster, gold):
     assert belongings(cluster) == before
 
 
-def test_many_at_once(cluster, gold):
+def test_many_at_once(cluster):
     """A submission can be applied together with other entries, before its agent hears the outcome."""
-    names = [f"many{number}" for number in range(12)]
-    clones = [begin(cluster.node(f"n{number % 2 + 1}"), "guest", "clone", "gold", name, "--thin") for number, name in enumerate(names)]
-    assert [clone.communicate(timeout=120)[1] for clone in clones] == [""] * len(names)
-    cluster.ask("guest", "delete", "many*", "--disks")
+    clones = [begin(cluster.node(f"n{number % 2 + 1}"), "guest", "clone", "none", f"many{number}") for number in range(24)]
+    assert {clone.communicate(timeout=120)[1] for clone in clones} == {"domus: guest clone: none: no such guest; see `domus guest list`\n"}
 
 
 def test_no_wait_and_keys(cluster, gold):

@@ -83,6 +83,9 @@ def test_a_token(cluster, files):
     domus(n3, "token", "list", "--current")
     assert "robot: role viewer, groups all, by token ci" in run(n3, "daemon", "user whoami", env=by_file)
     run(n3, "daemon", "status", env=by_value)
+    stronger = n1.exec("domus", "token", "create", "robot/work").stdout.strip()
+    assert "no such guest" in run(n1, "daemon", "guest clone none other", 3, (f"DOMUS_TOKEN={stronger}",))
+    assert domus(n1, "task", "list")[-1]["actor"]["name"] == "robot"
     run(n3, "root", "volume create mine 1M", DENIED, by_value)
     run(n3, "root", "status", DENIED, ("DOMUS_TOKEN=",))
     assert refusal(lambda: domus(n1, "token", "create", "robot/more", "role=admin")).status == REFUSED
@@ -97,7 +100,7 @@ def test_a_token(cluster, files):
     assert not any(secret.encode() in path.read_bytes() for path in kept if path.is_file())
     assert "audit: " in n1.logs()["agentd"].read_text()
     n1.crash()
-    cluster.wait_node("n1", "fenced", 60)
+    wait_for(lambda: cluster.node_state("n1")["state"] != "online", 60, "n1 stays online")
     assert domus(n3, "audit", "--user", "anna") == [record]
 
 

@@ -80,6 +80,9 @@ static void take_environment(struct wire *w)
 		*value++ = '\0';
 		setenv(name, value, 0);
 	}
+	/* The agent knows the task's credential. */
+	unsetenv("DOMUS_TOKEN");
+	unsetenv("DOMUS_TOKEN_FILE");
 }
 
 static void take_hello(const struct frame *hello, struct cli_io *io)
