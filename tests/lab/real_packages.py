@@ -30,6 +30,7 @@ if apt-get remove -y domus; then exit 1; fi
 test -z "$(dpkg --audit)"
 counts
 domus guest stop tally --now
+domus audit | grep -q pool.create
 """
 
 
