@@ -2,6 +2,7 @@
  * The API's table of methods, and what all of them need: orders, look-ups, the stamp. */
 #include "api_priv.h"
 #include "rights.h"
+#include "sum.h"
 
 #include "base/mem.h"
 #include "runner/runner.h"
@@ -103,7 +104,7 @@ static int authenticate(void *ctx, struct call *call, struct err *ret_err)
 	struct peer *peer = &call->peer;
 
 	if (!peer->task && token)
-		peer->token_sum = rights_token_sum(json_string_value(token) ?: "");
+		peer->token_sum = sum_of_text(json_string_value(token) ?: "");
 	if (!peer->task && peer->uid == 0)
 		STRCPY(peer->sudo_user, word_in(root, "sudo_user"));
 	if (!peer->task)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Which requests get an audit record, what it holds, and the method that reads them. */
 #include "api_priv.h"
-#include "rights.h"
+#include "sum.h"
 
 #include "auditor/auditor.h"
 #include "policy/text.h"
@@ -99,7 +99,7 @@ static json_t *record_of(const struct peer *peer, const char *method, json_t *pa
 static bool is_repeated(struct api *api, const json_t *record)
 {
 	_cleanup_(mem_freep) char *text = json_dumps(record, JSON_COMPACT | JSON_SORT_KEYS);
-	struct audit_recent now = { rights_token_sum(text ?: ""), env_now(&api->env) };
+	struct audit_recent now = { sum_of_text(text ?: ""), env_now(&api->env) };
 	struct audit_state *s = &api->audit;
 
 	for (size_t i = 0; i < ARRAY_SIZE(s->recent); i++)

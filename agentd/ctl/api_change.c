@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Methods that change volumes which are there, copy them, and make images of them or them of images. */
 #include "api_priv.h"
-#include "rights.h"
+#include "policy/user.h"
 #include "placement.h"
 
 #include "base/mem.h"

@@ -3,26 +3,20 @@
  *
  * The ledger decides both, since this node may be behind. */
 #include "api_priv.h"
+#include "sum.h"
 
 #include "policy/request_keys.h"
 
 #include <inttypes.h>
 #include <jansson.h>
-#include <openssl/evp.h>
 #include <stdlib.h>
 
-/* Half a SHA-256 of both texts. */
 static struct id sum_of(const char *first, const char *second)
 {
 	_cleanup_(buf_free) struct buf both = { 0 };
-	unsigned char sum[EVP_MAX_MD_SIZE];
-	struct id id;
 
 	buf_printf(&both, "%s\n%s", first, second);
-	if (EVP_Digest(both.data, both.len, sum, NULL, EVP_sha256(), NULL) != 1)
-		abort();
-	memcpy(id.b, sum, sizeof(id.b));
-	return id;
+	return sum_of_text(both.data);
 }
 
 /* Each user has keys of their own. */

@@ -2,6 +2,7 @@
  * Methods about users, tokens, the groups of guests, and what root allows. */
 #include "api_priv.h"
 #include "rights.h"
+#include "sum.h"
 
 #include "base/mem.h"
 #include "base/url.h"
@@ -195,7 +196,7 @@ void api_token_create(void *ctx, struct call *call)
 	buf_str(&secret, PROTO_TOKEN_PREFIX);
 	buf_hex(&secret, random, sizeof(random));
 	STRCPY(call->params.digest, secret.data);
-	c.secret_sum = rights_token_sum(secret.data);
+	c.secret_sum = sum_of_text(secret.data);
 	c.size = call->params.size ?: USUAL_LIFE_S;
 	call->applied = answer_created;
 	api_order(api, call, &c);

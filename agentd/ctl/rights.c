@@ -6,7 +6,6 @@
 #include "policy/events.h"
 
 #include <jansson.h>
-#include <openssl/evp.h>
 #include <stdlib.h>
 
 /* What a method is for a caller who is limited to groups. A new method is closed. */
@@ -42,17 +41,6 @@ static const enum scope scopes[METHOD_MAX] = {
 	[METHOD_TOKEN_CREATE] = SCOPE_FILTERED,
 	[METHOD_TOKEN_DELETE] = SCOPE_FILTERED,
 };
-
-struct id rights_token_sum(const char *secret)
-{
-	unsigned char sum[EVP_MAX_MD_SIZE];
-	struct id id;
-
-	if (EVP_Digest(secret, strlen(secret), sum, NULL, EVP_sha256(), NULL) != 1)
-		abort();
-	memcpy(id.b, sum, sizeof(id.b));
-	return id;
-}
 
 static void take_grant(struct peer *peer, const struct grant *grant)
 {

@@ -6,9 +6,6 @@
 #include "dispatch.h"
 #include "policy/user.h"
 
-/* What the ledger keeps of a token's secret. */
-struct id rights_token_sum(const char *secret);
-
 /*
  * Sets the last part of @peer from the others. -EACCES: it has no rights, and at most its names are
  * set.

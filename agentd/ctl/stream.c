@@ -31,8 +31,8 @@ struct connection {
 	struct peer peer;
 	struct buf in, out;
 	size_t sent;
-	struct mono
-		free_at; /* when its account has paid for all its requests; the same in all its connections */
+	/* When its account has paid for all its requests; the same in all its connections. */
+	struct mono free_at;
 	struct env_timer *turn, *stuck;
 	bool is_over;
 };

@@ -4,6 +4,7 @@
 #include "api_kit.h"
 
 #include "ctl/rights.h"
+#include "ctl/sum.h"
 
 #include <jansson.h>
 
@@ -189,7 +190,7 @@ static void test_a_token_has_no_more_than_its_user(void **state)
 	assert_refused(f, REPLY_DENIED, "unknown");
 	vec_push(&m->tokens, ((struct user_token){ "operator",
 						   "t",
-						   rights_token_sum(SECRET),
+						   sum_of_text(SECRET),
 						   { USER_USER, "shop,bank" },
 						   0,
 						   100 }));
