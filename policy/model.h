@@ -227,6 +227,13 @@ struct guest_snapshot {
 	struct guest *definition;	/* owned; of that moment */
 };
 
+/* A definition as it came over HTTPS, without what Domus has added. */
+#define MODEL_SENT_MAX 8192
+struct sent_definition {
+	char *text;			/* JSON */
+	struct id sum;			/* of the specification that it became; @text describes no other */
+};
+
 struct guest {
 	char name[MODEL_NAME_MAX];
 	struct id uuid;
@@ -298,6 +305,7 @@ struct guest {
 	enum recovery_state recovery;
 	char group[MODEL_NAME_MAX];	/* whose users may see it; "": none. Since level 9 */
 	uint64_t grouped;		/* index since which it has had this group and this name */
+	struct sent_definition *sent;	/* owned; NULL: none. Since level 9 */
 	VEC(struct reason) reasons;	/* the newest last */
 };
 

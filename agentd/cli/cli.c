@@ -11,6 +11,7 @@
 #include "suggest.h"
 #include "cli/task/task.h"
 #include "text.h"
+#include "upload.h"
 #include "base/meant.h"
 
 #include <stdarg.h>
@@ -311,11 +312,14 @@ bool cli_agrees(struct cli *cli, const char *question)
 int cli_read_bytes(struct cli *cli, const char *path, size_t max, struct buf *out)
 {
 	bool from_in = strcmp(path, "-") == 0;
-	FILE *f = from_in ? cli->io->in : fopen(path, "re");
+	int denied = cli_check_path(cli, path);
+	FILE *f = from_in || denied ? cli->io->in : fopen(path, "re");
 	char chunk[65536], verb[64];
 	bool failed;
 	size_t n;
 
+	if (denied)
+		return denied;
 	where(cli, verb, sizeof(verb));
 	if (!f)
 		return cli_error(cli, EXIT_USAGE, "%s: %s: %s", verb, path, strerror(errno));

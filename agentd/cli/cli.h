@@ -133,6 +133,7 @@ struct cli_io {
 	/* Reads a line from the terminal without echo. NULL: getpass does. */
 	void (*ask_secret)(const struct cli_io *io, const char *prompt, char *ret, size_t size);
 	bool is_outermost;		/* the subcommand is not a step of another one, so it may become a task */
+	bool is_jailed;			/* it runs for a caller of domus-webd (task/jail.h) */
 	struct worker *worker;		/* NULL: this process is no task's (task/task.h) */
 };
 

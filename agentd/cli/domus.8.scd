@@ -528,7 +528,7 @@ A volume is a guest's disk. _POOL_ defaults to *default*. *domus-storage*(7) has
 	Revert disks and definition to a snapshot; the guest must be stopped. *All writes since the snapshot are lost.* Later snapshots are kept.
 
 *image import* _FILE_|_URL_ [_POOL_/]_NAME_ [*--format* raw|qcow2|iso] [*--sha256* _SUM_]
-	Create a volume from a disk image on this node or at an http or https URL. Others than root can import only files of up to 128 MiB, and the URLs of *allow list*.
+	Create a volume from a disk image on this node or at an http or https URL. Others than root can import only files that they can read, and the URLs of *allow list*.
 	The image may be raw, qcow2, vmdk, vhd, vhdx, vdi or an archive with a disk (ova), also compressed with gzip, xz or zstd.
 	A name that ends in .iso, or *--format iso*, creates a read-only volume for any number of guests.
 

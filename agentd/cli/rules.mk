@@ -2,7 +2,7 @@
 ROOMS += cli
 cli.dir := agentd/cli
 cli.inner := backup cluster console fence guest import install node plan site task template user volume
-cli.may := base policy hypervisor spec proto outline client backup formats media xen
+cli.may := base policy hypervisor spec proto outline client backup formats media xen spool
 cli.links := qemu
 cli.pkg := jansson libcrypto
 cli.adapters := %

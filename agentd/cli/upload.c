@@ -1,16 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Sends a small image to the agent, in parts. */
+ * Sends a file to a node's uploads. */
 #include "upload.h"
+
+#include "cli/task/jail.h"
+#include "rollback.h"
 
 #include "base/mem.h"
 #include "base/url.h"
 
 #include <errno.h>
-#include <openssl/evp.h>
+#include <fcntl.h>
+#include <inttypes.h>
 #include <string.h>
-#include <sys/param.h>
+#include <sys/random.h>
+#include <sys/sendfile.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#define STEP_BYTES ((size_t)1 << 20) /* between two looks for Ctrl-C */
 
 bool cli_is_root(struct cli *cli)
 {
@@ -21,38 +29,81 @@ bool cli_is_root(struct cli *cli)
 	return !strcmp(cli_str(r.result, "role"), role_text(ROLE_ROOT));
 }
 
-static int send_part(struct cli *cli, const struct buf *image, size_t at)
+int cli_check_path(struct cli *cli, const char *path)
 {
-	size_t len = MIN(image->len - at, (size_t)PROTO_UPLOAD_PART);
-	_cleanup_(mem_freep) char *digits = mem_alloc0(2 * len + 4);
-	_cleanup_(reply_clear) struct reply r = { 0 };
+	if (!cli->io->is_jailed || jail_owns(path))
+		return 0;
+	return cli_fail(cli, REPLY_DENIED,
+			"%s: a request over HTTPS cannot name a host's file; upload it, and "
+			"name " PROTO_UPLOADS "/NAME",
+			path);
+}
 
-	EVP_EncodeBlock((unsigned char *)digits, (const unsigned char *)image->data + at, (int)len);
-	cli_breathe();
-	return cli_call(cli, METHOD_IMAGE_UPLOAD,
-			json_pack("{s:I, s:s}", "at", (json_int_t)at, "data", digits), &r);
+/* Closes @to. */
+static int transfer(struct cli *cli, const char *path, int file, int to)
+{
+	json_auto_t *outcome = NULL;
+
+	while (!made_interrupted() && sendfile(to, file, NULL, STEP_BYTES) > 0)
+		continue;
+	shutdown(to, SHUT_WR);
+	outcome = json_loadfd(to, JSON_DISABLE_EOF_CHECK, NULL);
+	close(to);
+	if (cli_bool(outcome, "complete"))
+		return 0;
+	return cli_error(cli, 1, "%s: %s", path,
+			 *cli_str(outcome, "error") ? cli_str(outcome, "error")
+						    : "the upload was interrupted");
+}
+
+static int send_open_file(struct cli *cli, const char *path, int file, const char *name)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	struct stat st;
+
+	if (fstat(file, &st) < 0 || !S_ISREG(st.st_mode) || !st.st_size)
+		return cli_error(cli, 1, "%s is empty, or no plain file", path);
+	if (!client_need_descriptors(&cli->client))
+		return cli_fail(
+			cli, REPLY_DENIED,
+			"%s: only root may import a file until this node's agent is updated", path);
+	return cli_call(cli, METHOD_UPLOAD_WRITE,
+			json_pack("{s:s, s:I, s:b}", "name", name, "size", (json_int_t)st.st_size,
+				  "temporary", 1),
+			&r)
+		       ?: transfer(cli, path, file, cli->client.ops->take_fd(cli->client.ctx));
+}
+
+static int send_file(struct cli *cli, const char *path, const char *name)
+{
+	int file = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC), ret;
+
+	if (file < 0)
+		return cli_error(cli, EXIT_USAGE, "%s: %s", path, strerror(errno));
+	ret = send_open_file(cli, path, file, name);
+	close(file);
+	return ret;
+}
+
+bool upload_is_needed(struct cli *cli, const char *path)
+{
+	if (cli->io->is_jailed && !strncmp(path, PROTO_UPLOADS "/", strlen(PROTO_UPLOADS "/")))
+		return strchr(path + strlen(PROTO_UPLOADS "/"), '/');
+	return !url_is(path) && !cli_is_root(cli);
 }
 
 int upload_if_needed(struct cli *cli, json_t *params)
 {
-	_cleanup_(buf_free) struct buf image = { 0 };
 	const char *path = cli_str(params, "path");
-	struct stat st;
-	int ret;
+	uint64_t random;
 
-	if (url_is(path) || cli_is_root(cli))
+	if (!upload_is_needed(cli, path)) {
+		if (cli->io->is_jailed && !url_is(path))
+			json_object_set_new(params, "upload", json_string(basename(path)));
 		return 0;
-	if (stat(path, &st) == 0 && (uint64_t)st.st_size > PROTO_UPLOAD_MAX)
-		return cli_fail(
-			cli, REPLY_DENIED,
-			"%s: only root may import a file of more than 128 MiB; use a URL of "
-			"`domus allow list`, or a volume",
-			path);
-	ret = cli_read_bytes(cli, path, PROTO_UPLOAD_MAX, &image);
-	if (ret == 0 && !image.len)
-		return cli_error(cli, 1, "%s is empty", path);
-	for (size_t at = 0; ret == 0 && at < image.len; at += PROTO_UPLOAD_PART)
-		ret = send_part(cli, &image, at);
-	json_object_set_new(params, "upload", json_true());
-	return ret;
+	}
+	if (getrandom(&random, sizeof(random), 0) < 0)
+		return cli_error(cli, 1, "%s: %s", path, strerror(errno));
+	json_object_set_new(params, "upload", json_sprintf("temporary-%016" PRIx64, random));
+	return cli_check_path(cli, path) ?: cli_connect(cli) ?: send_file(cli, path, cli_str(params, "upload"));
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Imports by others than root, for whom the agent opens no file. Both calls block. */
+ * Imports by others than root, for whom the agent opens no file. All calls block. */
 #ifndef DOMUS_CLI_UPLOAD_H
 #define DOMUS_CLI_UPLOAD_H
 
@@ -7,8 +7,12 @@
 
 /* Whether the agent gives this caller root's rights. An agent of an earlier release goes by the uid. */
 bool cli_is_root(struct cli *cli);
+/* 0 if a subcommand may read @path; else the exit code after it has told why. Only a jail forbids any. */
+int cli_check_path(struct cli *cli, const char *path);
+/* False for root, for a URL, and for a file that is an upload already. */
+bool upload_is_needed(struct cli *cli, const char *path);
 /*
- * Unless the caller is root or it is a URL, sends the file "path" of image.import's @params to the
+ * If needed, sends the file "path" of image.import's @params to the
  * agent, and changes them to match. 0, or the exit code after it has told why.
  */
 int upload_if_needed(struct cli *cli, json_t *params);

@@ -29,6 +29,7 @@ struct client_ops {
 struct client {
 	const struct client_ops *ops;
 	void *ctx;
+	char service[PROTO_SERVICE_SIZE];
 	int64_t last_id;	/* of the last request */
 	char token[96], sudo_user[64], from[64];	/* each request says these, unless they are "" */
 };
@@ -39,6 +40,10 @@ struct client {
  */
 enum reply_code client_connect(const char *suffix, struct client *ret, struct err *ret_err);
 void client_close(struct client *c);
+/* Changes to the stream socket, unless @c has take_fd already. False: the agent has none, and @c is as it was. */
+bool client_need_descriptors(struct client *c);
+/* Connects to the stream socket, and takes nothing from the environment. False: no agent listens. */
+bool client_connect_stream(const char *suffix, struct client *ret);
 
 /* Texts in it are the cluster's and may hold anything but zeros. */
 struct reply {

@@ -90,8 +90,28 @@ enum reply_code client_connect(const char *suffix, struct client *ret, struct er
 		return code;
 	take_word("SUDO_USER", caller.sudo_user, sizeof(caller.sudo_user));
 	take_word("SSH_CONNECTION", caller.from, sizeof(caller.from));
+	STRCPY(caller.service, service);
 	caller.ops = way.ops;
 	caller.ctx = way.ctx;
 	*ret = caller;
 	return code == REPLY_OK && !ret->token[0] ? REPLY_OK : log_in(ret, ret_err);
+}
+
+bool client_connect_stream(const char *suffix, struct client *ret)
+{
+	char service[PROTO_SERVICE_SIZE];
+
+	return proto_service_name(suffix, service) == 0 && stream_connect(service, ret);
+}
+
+bool client_need_descriptors(struct client *c)
+{
+	struct client way;
+
+	if (!c->ops->take_fd && stream_connect(c->service, &way)) {
+		c->ops->close(c->ctx);
+		c->ops = way.ops;
+		c->ctx = way.ctx;
+	}
+	return c->ops->take_fd;
 }

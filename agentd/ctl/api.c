@@ -13,26 +13,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SIZE_MAX_BYTES (UINT64_C(1) << 50)	/* of a volume: 1 PiB */
-
-/* How method_list.h writes parameters: NEEDS one, MAY have one; _AS: under another name than its field's. */
-#define NEEDS_AS(type, name, field)		{ name, PARAM_##type, PARAM_(field), true, 0, 0 }
-#define MAY_AS(type, name, field)		{ name, PARAM_##type, PARAM_(field), false, 0, 0 }
-#define MAY_NUMBER_AS(name, field, min, max)	{ name, PARAM_NUMBER, PARAM_(field), false, min, max }
-#define NEEDS(type, field)			NEEDS_AS(type, #field, field)
-#define MAY(type, field)			MAY_AS(type, #field, field)
-#define NEEDS_NUMBER(field, min, max)		{ #field, PARAM_NUMBER, PARAM_(field), true, min, max }
-#define MAY_NUMBER(field, min, max)		MAY_NUMBER_AS(#field, field, min, max)
-/* Those that several methods have. */
-#define POOL		MAY(NAME, pool)
-#define SIZE		NEEDS_NUMBER(size, 1, SIZE_MAX_BYTES)
-#define AS_OF		MAY_NUMBER(as_of, 1, INT64_MAX)
-#define KEY		MAY(TEXT, idempotency_key)
-#define IF_REVISION	MAY_NUMBER(if_revision, 1, INT64_MAX)
-#define COUNTS		MAY_NUMBER(keep_last, 0, 1000), MAY_NUMBER(hourly, 0, 1000), MAY_NUMBER(daily, 0, 1000), \
-			MAY_NUMBER(weekly, 0, 1000), MAY_NUMBER(monthly, 0, 1000)
-#define TASK_ID		{ "id", PARAM_NUMBER, PARAM_(index), true, 1, INT64_MAX }
-#define OF_SNAPSHOT	POOL, MAY(NAME, name), MAY(NAME, guest), NEEDS(NAME, snapshot)
+#define REQUIRED(type, name, field, min, max)	{ name, PARAM_##type, PARAM_(field), true, min, max }
+#define OPTIONAL(type, name, field, min, max)	{ name, PARAM_##type, PARAM_(field), false, min, max }
+#include "proto/method_params.h"
 
 #define METHOD(kind, handler, name, role, help, ...) { METHOD_##kind, { __VA_ARGS__ }, api_##handler },
 static const struct dispatch_method methods[] = {
@@ -103,13 +86,16 @@ static int authenticate(void *ctx, struct call *call, struct err *ret_err)
 	const json_t *root = call->request.root, *token = json_object_get(root, "token");
 	struct peer *peer = &call->peer;
 
-	if (!peer->task && token)
+	if (!peer->is_delegate && token)
 		peer->token_sum = sum_of_text(json_string_value(token) ?: "");
-	if (!peer->task && peer->uid == 0)
+	if (!peer->is_delegate && peer->uid == 0)
 		STRCPY(peer->sudo_user, word_in(root, "sudo_user"));
-	if (!peer->task)
+	if (!peer->is_delegate)
 		STRCPY(peer->from, word_in(root, "from"));
-	return api_authenticate(ctx, peer, ret_err);
+	if (method_role(call->request.method) == ROLE_NONE && peer->is_web && id_is_none(&peer->token_sum))
+		return 0;
+	call->is_unauthenticated = api_authenticate(ctx, peer, ret_err) < 0;
+	return call->is_unauthenticated ? ret_err->code : 0;
 }
 
 /* A node in a minority hears of no revocation, so there the ledger's users may only read. */
@@ -169,6 +155,7 @@ void api_connect(struct api *api, struct side *side, struct service *repositorie
 void api_connect_callers(struct api *api, const struct api_services *services)
 {
 	api->services = *services;
+	api_uploads_open(api);
 }
 
 void api_free(struct api *api)
@@ -180,7 +167,7 @@ void api_free(struct api *api)
 	engine_abandon(api->engine, api);
 	api_ledger_gone(api, NULL);
 	api_consoles_gone(api, NULL);
-	api_uploads_gone(api, NULL);
+	api_uploads_close(api);
 	vec_free(&api->checking);
 	api_fence_gone(api);
 	api_visitors_free(api);
@@ -194,6 +181,8 @@ void api_identify(struct api *api, struct peer *peer)
 
 	if (caller)
 		*peer = *caller;
+	else if (peer->uid && !strcmp(peer->account, api->services.web_user ?: ""))
+		peer->is_web = true;
 }
 
 void api_request(struct api *api, struct ipc_client *client, const struct peer *peer,

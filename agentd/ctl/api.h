@@ -3,6 +3,7 @@
 #ifndef DOMUS_CTL_API_H
 #define DOMUS_CTL_API_H
 
+#include "base/child.h"
 #include "base/env.h"
 #include "cluster/side.h"
 #include "engine/engine.h"
@@ -28,7 +29,9 @@ void api_connect_records(struct api *api, struct recorder *recorder, struct inve
 struct api_services {
 	struct runner *runner;
 	struct auditor *auditor;
-	const char *uploads;	/* a directory in memory, which the API creates */
+	const char *uploads, *spool;	/* the top of spool/spool.h, and the program domus-spool */
+	const char *web_user;		/* the account of domus-webd */
+	struct children children;
 	bool (*attach)(void *ctx, struct ipc_client *client, int fd);	/* as stream_attach, with the context of replies */
 };
 void api_connect_callers(struct api *api, const struct api_services *services);

@@ -19,7 +19,8 @@
 static const bool is_step[METHOD_MAX] = {
 	[METHOD_TASK_DISCARD] = true,       [METHOD_TASK_KEEP] = true,
 	[METHOD_LEDGER_EXPORT_PART] = true, [METHOD_LEDGER_IMPORT_PART] = true,
-	[METHOD_IMAGE_UPLOAD] = true,
+	[METHOD_UPLOAD_LIST] = true,        [METHOD_UPLOAD_SHOW] = true,
+	[METHOD_COMMAND_RUN] = true,        [METHOD_WEB_WAIT] = true,
 };
 
 /* These come in bursts, and the number of keys would tell the length of a password. */
@@ -147,7 +148,8 @@ static void audit_login(struct api *api, const struct peer *peer)
 {
 	json_auto_t *record = NULL;
 
-	if (peer->task || peer->role == ROLE_NONE || (peer->host_role && !peer->token[0]))
+	if (peer->is_delegate || peer->task || peer->role == ROLE_NONE ||
+	    (peer->host_role && !peer->token[0]))
 		return;
 	record = record_of(peer, "login", json_object(), REPLY_OK);
 	if (!is_repeated(api, record))
@@ -164,7 +166,8 @@ void api_audit_call(struct api *api, const struct call *call, enum reply_code co
 		return;
 	audit_login(api, &call->peer);
 	if (!is_refusal &&
-	    (method_role(method) == ROLE_READ || is_step[method] || call->params.dry_run))
+	    (method_role(method) == ROLE_READ || is_step[method] || call->params.dry_run ||
+	     (method == METHOD_UPLOAD_WRITE && call->params.at)))
 		return;
 	record =
 		record_of(&call->peer, call->peer.role == ROLE_NONE ? "login" : method_text(method),

@@ -80,15 +80,11 @@ static bool can_import(struct api *api, struct call *call, const struct command 
 /* Replaces the name of an upload by its file. False: the call is answered. */
 static bool may_read(struct api *api, struct call *call, struct command *c)
 {
-	const char *upload = call->params.upload ? api_upload_take(api, call) : NULL;
-
-	if (upload) {
-		STRCPY(c->text, upload);
+	if (call->params.upload[0]) {
+		api_upload_path(api, call, c->text, sizeof(c->text));
 		return true;
 	}
-	if (call->params.upload)
-		call_fail(call, REPLY_REFUSED, "image: nothing was uploaded on this connection");
-	else if (call->peer.role < ROLE_ROOT && !(url_is(c->text) && allowed_has(engine_model(api->engine), c->text)))
+	if (call->peer.role < ROLE_ROOT && !(url_is(c->text) && allowed_has(engine_model(api->engine), c->text)))
 		call_fail(call, REPLY_DENIED, "permission denied: only root may import %s; see `domus allow list`",
 			  url_is(c->text) ? "from this URL" : "a file of this host");
 	else

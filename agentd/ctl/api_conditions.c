@@ -3,6 +3,7 @@
  *
  * The ledger decides both, since this node may be behind. */
 #include "api_priv.h"
+#include "rights.h"
 #include "sum.h"
 
 #include "policy/request_keys.h"
@@ -38,6 +39,18 @@ static struct id request_sum(const struct call *call)
 	return sum_of(method_text(call->request.method), params ?: "");
 }
 
+struct request_conditions api_conditions_of(const struct call *call)
+{
+	struct request_conditions c = { call->request.method, key_of(call),
+					.revision = call->params.if_revision };
+
+	if (call->peer.is_delegate && call->peer.conditions.method == c.method)
+		return call->peer.conditions;
+	if (!id_is_none(&c.key))
+		c.sum = request_sum(call);
+	return c;
+}
+
 bool api_answer_repeated(void *ctx, struct call *call)
 {
 	struct api *api = ctx;
@@ -71,11 +84,11 @@ bool api_answer_repeated(void *ctx, struct call *call)
 
 int api_add_conditions(const struct call *call, struct command *c, struct err *ret_err)
 {
-	struct command_read read = { .kind = RECORD_GUEST, .revision = call->params.if_revision };
+	const struct request_conditions given = api_conditions_of(call);
+	struct command_read read = { .kind = RECORD_GUEST, .revision = given.revision };
 
-	c->key = key_of(call);
-	if (!id_is_none(&c->key))
-		c->key_sum = request_sum(call);
+	c->key = given.key;
+	c->key_sum = given.sum;
 	if (!read.revision)
 		return 0;
 	STRCPY(read.guest, call->params.name);
@@ -88,8 +101,10 @@ int api_add_conditions(const struct call *call, struct command *c, struct err *r
 bool api_answer_changed(struct api *api, struct call *call, const struct err *err)
 {
 	const struct guest *g = model_guest(engine_model(api->engine), call->params.name);
-	uint64_t wanted = call->params.if_revision;
+	uint64_t wanted = api_conditions_of(call).revision;
 
+	if (!rights_see_guest(&call->peer, g))
+		g = NULL;
 	if (err->code != -ESTALE || !wanted || (g && g->revision == wanted))
 		return false;
 	if (g)

@@ -2,6 +2,7 @@
  * Methods that define guests, and change their definitions. */
 #include "api_priv.h"
 #include "definitions.h"
+#include "sum.h"
 #include "xen_limits.h"
 
 #include "spec/spec_live.h"
@@ -10,6 +11,7 @@
 #include "policy/lookup.h"
 #include "policy/nic.h"
 
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -146,6 +148,39 @@ static void answer(struct call *call, uint64_t index)
 	call_answer(call);
 }
 
+/* Declarative tools compare what they read with what they have sent. One command must hold it all. */
+static void attach_sent(const struct call *call, const struct draft *d, struct guest *definition)
+{
+	json_auto_t *sent = call->peer.is_web ? json_loads(d->text, 0, NULL) : NULL;
+	_cleanup_(mem_freep) char *text = json_dumps(sent, JSON_COMPACT);
+
+	if (!text || strlen(text) > MODEL_SENT_MAX || strlen(definition->spec) > MODEL_SENT_MAX)
+		return;
+	definition->sent = mem_new(struct sent_definition);
+	*definition->sent =
+		(struct sent_definition){ TAKE_PTR(text), sum_of_text(definition->spec) };
+}
+
+void api_guest_definition(void *ctx, struct call *call)
+{
+	const struct guest *g = api_guest(ctx, call);
+	const char *spec;
+	struct jsonw *j;
+	struct id sum;
+
+	if (!g)
+		return;
+	spec = (g->next ?: g)->spec;
+	sum = sum_of_text(spec);
+	j = call_result(call);
+	jsonw_object(j);
+	jsonw_key(j, "definition");
+	jsonw_raw(j, g->sent && id_equal(&sum, &g->sent->sum) ? g->sent->text : spec);
+	jsonw_kv_u64(j, "revision", g->revision);
+	jsonw_object_end(j);
+	call_answer(call);
+}
+
 /* Apply checks the addresses too, but only from level 5 on. What Domus has added must not spoil the text. */
 static void order_checked(struct api *api, struct call *call, struct command *c)
 {
@@ -188,6 +223,7 @@ static void order_define(struct api *api, struct call *call, enum command_kind k
 	STRCPY(c.from, call->params.from);
 	c.size = call->params.version;
 	c.guest = definition_of_spec(d.wanted, d.cpu);
+	attach_sent(call, &d, c.guest);
 	order_checked(api, call, &c);
 }
 
@@ -301,6 +337,7 @@ void api_guest_change(void *ctx, struct call *call)
 		split_change(&d, call->params.later, &c);
 	else
 		c.guest = definition_of_spec(d.wanted, d.cpu);
+	attach_sent(call, &d, c.guest);
 	tell_change(&d, &c);
 	order_checked(ctx, call, &c);
 }

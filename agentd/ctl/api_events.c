@@ -153,6 +153,37 @@ void api_events_wait(void *ctx, struct call *call)
 	call_wait(call, (int64_t)ms, events_late);
 }
 
+static void answer_last(void *ctx, struct call *call)
+{
+	struct jsonw *j = call_result(call);
+
+	jsonw_object(j);
+	jsonw_kv_u64(j, "last", last_event(engine_model(((struct api *)ctx)->engine)));
+	jsonw_object_end(j);
+	call_answer(call);
+}
+
+static bool answer_if_moved(void *ctx, struct call *call)
+{
+	struct api *api = ctx;
+	uint64_t seen[2];
+
+	ledger_seen(api, seen);
+	if (engine_model(api->engine)->index == call->params.index && seen[1] == call->seen[1])
+		return false;
+	answer_last(api, call);
+	return true;
+}
+
+void api_web_wait(void *ctx, struct call *call)
+{
+	ledger_seen(ctx, call->seen);
+	if (answer_if_moved(ctx, call))
+		return;
+	call->ready = answer_if_moved;
+	call_wait(call, (int64_t)call->params.timeout_ms, answer_last);
+}
+
 void api_why(void *ctx, struct call *call)
 {
 	struct api *api = ctx;

@@ -24,11 +24,14 @@ struct console {
 };
 
 /* api_upload.c */
-struct upload {
+struct temporary_upload {
 	const struct ipc_client *client;
-	char path[256];
-	uint64_t bytes;
-	bool is_whole;
+	char user[PARAMS_NAME_MAX], name[PARAMS_NAME_MAX];
+};
+struct uploads {
+	VEC(struct spool_step *) steps;
+	VEC(struct temporary_upload) temporary;
+	struct env_timer *expiry;
 };
 
 /* api_audit.c */
@@ -60,7 +63,7 @@ struct api {
 	struct api_services services;
 	VEC(struct console) consoles;
 	struct env_timer *consoles_look;
-	VEC(struct upload) uploads;
+	struct uploads uploads;
 	struct audit_state audit;
 	struct mono note_listing_at;		/* api_catalog.c's */
 };
@@ -78,9 +81,13 @@ void api_audit_alarms(const struct api *api, struct jsonw *j);
 /* Of a client that has gone; NULL: of all. check cuts those consoles whose callers have lost their right. */
 void api_consoles_gone(struct api *api, const struct ipc_client *client);
 void api_consoles_check(void *api);
+/* api_upload.c. path: the file of the upload that the call names, which may not exist. */
+void api_uploads_open(struct api *api);
+void api_uploads_close(struct api *api);
 void api_uploads_gone(struct api *api, const struct ipc_client *client);
-/* The file of this connection's upload, which takes no more parts; NULL: it has none. */
-const char *api_upload_take(struct api *api, const struct call *call);
+void api_upload_path(const struct api *api, const struct call *call, char *ret, size_t size);
+/* api_command.c: whether the parameter "command" has the right form. */
+bool api_command_is_valid(const struct call *call);
 
 /* Adds the call's "params" to @c. False: the call is answered, and @c is freed. */
 bool api_take_params(struct call *call, struct command *c);
@@ -113,6 +120,8 @@ struct command api_command(struct api *api, const struct call *call, enum comman
 
 /* api_conditions.c. Adds the call's idempotency_key and if_revision to @c; 0 or -EBADMSG. */
 int api_add_conditions(const struct call *call, struct command *c, struct err *ret_err);
+/* The call's own, or those that its caller has left for it. */
+struct request_conditions api_conditions_of(const struct call *call);
 /* True: the call is answered, since its key is taken; or since @err means that its guest has changed. */
 bool api_answer_repeated(void *ctx, struct call *call);
 bool api_answer_changed(struct api *api, struct call *call, const struct err *err);

@@ -8,8 +8,6 @@
 #include "policy/text.h"
 #include "runner/runner.h"
 
-#include <jansson.h>
-
 static void answer_submitted(struct call *call, uint64_t index)
 {
 	_cleanup_(mem_freep) char *command = params_text(call->params.data);
@@ -29,17 +27,6 @@ static void end_submission(void *ctx)
 	runner_submitted(((struct api *)ctx)->services.runner);
 }
 
-static bool has_words(const json_t *command)
-{
-	const json_t *words = json_object_get(command, "words"), *word;
-	size_t i;
-
-	json_array_foreach(words, i, word)
-		if (!json_is_string(word))
-			return false;
-	return json_array_size(words) && json_object_size(command) == 1;
-}
-
 static int check_submit(struct api *api, const struct call *call, struct err *ret_err)
 {
 	if (!task_kind_has_process(task_kind_parse(call->params.kind)))
@@ -47,12 +34,12 @@ static int check_submit(struct api *api, const struct call *call, struct err *re
 			ret_err, -EBADMSG,
 			"task.submit: no task of kind %s can be submitted; see domus-task(7)",
 			call->params.kind);
-	if (!has_words(call->params.data))
+	if (!api_command_is_valid(call) || (call->peer.is_web && call->params.follower[0]))
 		return err_set(ret_err, -EBADMSG, "task.submit: command must be {words:[text]}");
 	if (!api->services.runner || engine_model(api->engine)->level < TASK_LEVEL)
 		return err_set(ret_err, -EINVAL,
 			       "tasks need a cluster whose agents are all of this version");
-	if (call->peer.task)
+	if (call->peer.is_delegate)
 		return err_set(ret_err, -EINVAL, "a task cannot submit another one");
 	return runner_check(api->services.runner, &call->peer, ret_err);
 }
@@ -85,6 +72,25 @@ const struct task *api_task(struct api *api, struct call *call)
 	call_fail(call, REPLY_NOT_FOUND, "%s: no such task; see `domus task list`",
 		  NUM(call->params.index));
 	return NULL;
+}
+
+static bool answer_if_ended(void *ctx, struct call *call)
+{
+	const struct task *t =
+		task_find(engine_model(((struct api *)ctx)->engine), call->params.index);
+
+	if (t && t->state == TASK_RUNNING)
+		return false;
+	api_task_show(ctx, call);
+	return true;
+}
+
+void api_task_wait(void *ctx, struct call *call)
+{
+	if (!api_task(ctx, call) || answer_if_ended(ctx, call))
+		return;
+	call->ready = answer_if_ended;
+	call_wait(call, (int64_t)call->params.timeout_ms, api_task_show);
 }
 
 void api_task_cancel(void *ctx, struct call *call)

@@ -1,133 +1,207 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Small images that come in parts, from a caller who may not name a host's file. They lie in the
- * run directory, which is in memory, so that no write blocks. Each goes with its connection. */
+ * Uploads, for callers who may not name a host's file. domus-spool does each step, since a disk can
+ * hang. A sender gets a socket to it and never the file, so it cannot write more than it has said. */
 #include "api_priv.h"
 
-#include "base/id.h"
 #include "base/mem.h"
-#include "base/tree.h"
+#include "policy/text.h"
+#include "spool/spool.h"
 
-#include <fcntl.h>
-#include <jansson.h>
-#include <openssl/evp.h>
 #include <stdio.h>
-#include <sys/stat.h>
-#include <sys/statvfs.h>
+#include <stdlib.h>
+#include <sys/socket.h>
 #include <unistd.h>
 
-#define UPLOADS_MAX   32
-#define RESERVE_BYTES (UINT64_C(64) << 20) /* of the run directory, for the guests' records */
+#define STEPS_MAX 32 /* at once */
+#define ANSWER_MS 25000
+#define EXPIRE_US (3600 * US_PER_S)
 
-static void remove_upload(struct api *api, size_t i)
+struct spool_step {
+	struct api *api;
+	struct call *call; /* NULL: nobody waits for it */
+	struct child *child;
+	int sender; /* the caller's end of the socket, until it is passed; else -1 */
+};
+
+static void remove_step(struct spool_step *s)
 {
-	unlink(api->uploads.v[i].path);
-	vec_remove(&api->uploads, i);
+	if (s->sender >= 0)
+		close(s->sender);
+	vec_drop(&s->api->uploads.steps, s);
+	free(s);
+}
+
+static void ended(void *ctx, const struct child_end *end)
+{
+	struct call *call = ((struct spool_step *)ctx)->call;
+
+	remove_step(ctx);
+	if (call && end->status == 0 && end->out_len) {
+		jsonw_raw(call_result(call), end->out);
+		call_answer(call);
+	} else if (call) {
+		call_fail(call,
+			  end->status > 0 && end->status < REPLY_CODE_MAX ? end->status
+									  : REPLY_FAILED,
+			  "%s", end->err_len ? end->err : "domus-spool has failed");
+	}
+}
+
+static void said(void *ctx, const char *text, size_t len)
+{
+	struct spool_step *s = ctx;
+	struct api *api = s->api;
+	struct call *call;
+
+	if (s->sender < 0 || !len || *text != '\n')
+		return;
+	call = TAKE_PTR(s->call);
+	if (call && api->services.attach(api->reply_ctx, call->client, s->sender)) {
+		jsonw_raw(call_result(call), "{}");
+		call_answer(call);
+	} else if (call) {
+		call_fail(call, REPLY_REFUSED,
+			  "only the stream socket can pass a descriptor; see domus-api(7)");
+	}
+	close(s->sender);
+	s->sender = -1;
+}
+
+/* @piece: NULL, or the parameters of a write. NULL: it cannot be started. */
+static struct spool_step *start(struct api *api, const char *step, const char *user,
+				const char *name, const struct params *piece, struct err *ret_err)
+{
+	const struct number at = number_text(piece ? piece->at : 0),
+			    size = number_text(piece ? piece->size : 0);
+	const char *const argv[] = {
+		api->services.spool, step, api->services.uploads, user, name, at.text,
+		size.text,           NULL
+	};
+	const struct children *children = &api->services.children;
+	int pair[2] = { -1, -1 }, rc;
+	const struct child_spec spec = {
+		.argv = argv, .fds = &pair[1], .n_fds = piece != NULL, .said = said
+	};
+	struct spool_step *s;
+
+	if (piece && socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0) {
+		err_set(ret_err, -EIO, "upload: %s", strerror(errno));
+		return NULL;
+	}
+	s = mem_dup(&(struct spool_step){ .api = api, .sender = pair[0] }, sizeof(*s));
+	vec_push(&api->uploads.steps, s);
+	rc = children->ops->spawn(children->ctx, &spec, ended, s, &s->child, ret_err);
+	if (piece)
+		close(pair[1]);
+	if (rc < 0)
+		remove_step(TAKE_PTR(s));
+	return s;
+}
+
+static void abandon(void *ctx, struct call *call)
+{
+	struct api *api = ctx;
+
+	for (size_t i = 0; i < api->uploads.steps.n; i++)
+		if (api->uploads.steps.v[i]->call == call)
+			api->uploads.steps.v[i]->call = NULL;
+}
+
+static void late(void *ctx, struct call *call)
+{
+	abandon(ctx, call);
+	call_fail(call, REPLY_FAILED, "the disk with this node's uploads does not answer");
+}
+
+/* False: the call is answered. */
+static bool answer_by(struct api *api, struct call *call, const char *step)
+{
+	struct err err = { -EBUSY, "this node is busy with other uploads; try again" };
+	struct spool_step *s = NULL;
+
+	if (api->services.spool && api->uploads.steps.n < STEPS_MAX)
+		s = start(api, step, call->peer.user, call->params.name,
+			  call->params.size ? &call->params : NULL, &err);
+	if (!s) {
+		call_fail_err(call, &err);
+		return false;
+	}
+	s->call = call;
+	call->abandon = abandon;
+	call_wait(call, ANSWER_MS, late);
+	return true;
+}
+
+void api_upload_list(void *ctx, struct call *call)
+{
+	answer_by(ctx, call, "list");
+}
+
+void api_upload_show(void *ctx, struct call *call)
+{
+	answer_by(ctx, call, "show");
+}
+
+void api_upload_delete(void *ctx, struct call *call)
+{
+	answer_by(ctx, call, "delete");
+}
+
+void api_upload_write(void *ctx, struct call *call)
+{
+	struct temporary_upload u = { .client = call->client };
+	struct api *api = ctx;
+
+	if (!answer_by(api, call, "write") || !call->params.temporary || call->params.at)
+		return;
+	api_uploads_gone(api, call->client);
+	STRCPY(u.user, call->peer.user);
+	STRCPY(u.name, call->params.name);
+	vec_push(&api->uploads.temporary, u);
+}
+
+void api_upload_path(const struct api *api, const struct call *call, char *ret, size_t size)
+{
+	snprintf(ret, size, "%s/" SPOOL_USERS "/%s/%s", api->services.uploads ?: "",
+		 call->peer.user, call->params.upload);
 }
 
 void api_uploads_gone(struct api *api, const struct ipc_client *client)
 {
-	for (size_t i = api->uploads.n; i-- > 0;)
-		if (!client || api->uploads.v[i].client == client)
-			remove_upload(api, i);
-	if (!api->uploads.n)
-		vec_free(&api->uploads);
-}
+	for (size_t i = api->uploads.temporary.n; i-- > 0;) {
+		const struct temporary_upload *u = &api->uploads.temporary.v[i];
 
-static struct upload *find(const struct api *api, const struct call *call)
-{
-	for (size_t i = 0; i < api->uploads.n; i++)
-		if (api->uploads.v[i].client == call->client)
-			return &api->uploads.v[i];
-	return NULL;
-}
-
-/* An image that is checked must not change before it is converted. */
-const char *api_upload_take(struct api *api, const struct call *call)
-{
-	struct upload *u = find(api, call);
-
-	if (u)
-		u->is_whole = true;
-	return u ? u->path : NULL;
-}
-
-/* The first one removes what an earlier agent has left. */
-static struct upload *begin(struct api *api, const struct call *call)
-{
-	struct id name = id_random(&api->env);
-	char text[ID_TEXT_SIZE];
-	struct upload *u;
-
-	api_uploads_gone(api, call->client);
-	if (!api->services.uploads || api->uploads.n == UPLOADS_MAX)
-		return NULL;
-	if (!api->uploads.n)
-		tree_remove(api->services.uploads);
-	mkdir(api->services.uploads, 0700);
-	u = vec_add(&api->uploads);
-	u->client = call->client;
-	snprintf(u->path, sizeof(u->path), "%s/%s", api->services.uploads, id_text(&name, text));
-	return u;
-}
-
-static bool has_room(const struct api *api, size_t len)
-{
-	uint64_t all = len;
-	struct statvfs space;
-
-	for (size_t i = 0; i < api->uploads.n; i++)
-		all += api->uploads.v[i].bytes;
-	return all <= PROTO_UPLOAD_MAX && statvfs(api->services.uploads, &space) == 0 &&
-	       space.f_bavail * space.f_frsize >= RESERVE_BYTES + len;
-}
-
-static bool decode(const json_t *text, struct buf *out)
-{
-	const char *digits = json_string_value(text);
-	size_t len = json_string_length(text);
-	int n = digits ? EVP_DecodeBlock((unsigned char *)buf_extend(out, len),
-					 (const unsigned char *)digits, (int)len)
-		       : -1;
-
-	if (n < 3)
-		return false;
-	out->len = (size_t)n - (digits[len - 1] == '=') - (digits[len - 2] == '=');
-	return true;
-}
-
-static int append(struct api *api, const struct call *call, struct err *ret_err)
-{
-	struct upload *u = call->params.at ? find(api, call) : begin(api, call);
-	_cleanup_(buf_free) struct buf part = { 0 };
-	bool written;
-	int fd;
-
-	if (!decode(call->params.data, &part))
-		return err_set(ret_err, -EBADMSG, "parameter \"data\" must be base64");
-	if (call->params.at && (!u || u->is_whole || u->bytes != call->params.at))
-		return err_set(ret_err, -EINVAL, "the parts of an upload must come in order");
-	if (!u || !has_room(api, part.len))
-		return err_set(ret_err, -ENOSPC,
-			       "this node has no room for the upload now; use a URL that root has "
-			       "allowed");
-	fd = open(u->path, O_WRONLY | O_CREAT | O_CLOEXEC, 0600);
-	written = fd >= 0 && pwrite(fd, part.data, part.len, (off_t)u->bytes) == (ssize_t)part.len;
-	if (fd >= 0)
-		close(fd);
-	if (!written)
-		return err_set(ret_err, -EIO, "the upload cannot be stored");
-	u->bytes += part.len;
-	return 0;
-}
-
-void api_image_upload(void *ctx, struct call *call)
-{
-	struct err err;
-
-	if (append(ctx, call, &err) < 0) {
-		call_fail_err(call, &err);
-		return;
+		if (u->client != client)
+			continue;
+		start(api, "delete", u->user, u->name, NULL, &(struct err){ 0 });
+		vec_remove(&api->uploads.temporary, i);
 	}
-	jsonw_raw(call_result(call), "{}");
-	call_answer(call);
+}
+
+static void expire(void *ctx)
+{
+	struct api *api = ctx;
+
+	if (api->uploads.steps.n < STEPS_MAX)
+		start(api, "expire", "", "", NULL, &(struct err){ 0 });
+	api_uploads_open(api);
+}
+
+void api_uploads_open(struct api *api)
+{
+	if (api->services.spool)
+		env_timer(&api->env, &api->uploads.expiry, EXPIRE_US, expire, api);
+}
+
+void api_uploads_close(struct api *api)
+{
+	const struct children *children = &api->services.children;
+
+	while (api->uploads.steps.n) {
+		children->ops->cancel(children->ctx, api->uploads.steps.v[0]->child);
+		remove_step(api->uploads.steps.v[0]);
+	}
+	vec_free(&api->uploads.steps);
+	vec_free(&api->uploads.temporary);
+	env_cancel(&api->env, &api->uploads.expiry);
 }

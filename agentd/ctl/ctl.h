@@ -3,6 +3,7 @@
 #ifndef DOMUS_CTL_CTL_H
 #define DOMUS_CTL_CTL_H
 
+#include "base/child.h"
 #include "base/env.h"
 #include "base/err.h"
 #include "cluster/side.h"
@@ -19,7 +20,8 @@ struct ctl_services {
 	struct runner *runner;
 	struct auditor *auditor;
 	struct loop *loop;		/* NULL: no stream socket */
-	const char *uploads;
+	const char *uploads, *spool, *web_user;
+	struct children children;
 };
 
 /*

@@ -138,6 +138,8 @@ static void fail(struct call *call, enum reply_code code, const char *text)
 	begin(call, false);
 	jsonw_kv_str(&call->json, "code", reply_code_text(code));
 	jsonw_kv_str(&call->json, "error", text);
+	if (call->is_unauthenticated)
+		jsonw_kv_bool(&call->json, "unauthenticated", true);
 	if (code == REPLY_UNKNOWN && call->order[0])
 		jsonw_kv_str(&call->json, "request", call->order);
 	send_and_free(call, code);
@@ -265,10 +267,12 @@ static int decode(struct call *call, bool *ret_current, struct err *ret_err)
 	return r < 0 ? err_prefix(ret_err, method_text(call->method->method)) : 0;
 }
 
-static int refuse_role(enum method method, struct err *ret_err)
+int dispatch_refuse_role(enum method method, struct err *ret_err)
 {
 	enum role role = method_role(method);
 
+	if (role == ROLE_NONE)
+		return err_set(ret_err, -EACCES, "%s: permission denied: it is for domus-webd itself", method_text(method));
 	if (role == ROLE_ROOT)
 		return err_set(ret_err, -EACCES, "%s: permission denied: only root may do that", method_text(method));
 	return err_set(ret_err, -EACCES, "%s: permission denied: it needs the role %s", method_text(method),
@@ -278,11 +282,12 @@ static int refuse_role(enum method method, struct err *ret_err)
 /* The parameters of a refused call are read too, for its audit record. */
 static int admit(struct dispatch *d, struct call *call, bool *ret_current, struct err *ret_err)
 {
+	enum role needed = method_role(call->method->method);
 	int r = decode(call, ret_current, ret_err);
 
 	call->is_decoded = r == 0;
-	if (call->peer.role < method_role(call->method->method))
-		return refuse_role(call->method->method, ret_err);
+	if (needed == ROLE_NONE ? call->peer.role != ROLE_NONE : call->peer.role < needed)
+		return dispatch_refuse_role(call->method->method, ret_err);
 	if (r < 0 || !d->ops->permit)
 		return r;
 	r = d->ops->permit(d->ctx, call, ret_err);

@@ -31,6 +31,7 @@ struct call {
 	struct params params;
 	bool is_decoded;		/* @method and @params are valid */
 	bool is_forbidden;		/* ops->permit has refused it */
+	bool is_unauthenticated;	/* its refusal is about the credential itself */
 	char order[96];			/* the id to ask again with, once something was ordered */
 
 	/* While it waits; set by its handler. */
@@ -88,6 +89,9 @@ void dispatch_request(struct dispatch *d, struct ipc_client *client, const struc
 void dispatch_gone(struct dispatch *d, struct ipc_client *client);
 /* Something may have changed that calls wait for. */
 void dispatch_poll(struct dispatch *d);
+
+/* Says which role @method needs. Returns -EACCES. */
+int dispatch_refuse_role(enum method method, struct err *ret_err);
 
 /* Writes the result's one value by the returned writer, then call_answer. */
 struct jsonw *call_result(struct call *call);

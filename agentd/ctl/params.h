@@ -46,7 +46,8 @@ struct params {
 	char nodes[1024], reboot[16];
 	bool only_domus, only_new;
 	char user[PARAMS_NAME_MAX], role[16], groups[256];
-	bool is_unix, refused, upload;
+	bool is_unix, refused, temporary;
+	char upload[PARAMS_NAME_MAX];
 	char idempotency_key[256], follower[PARAMS_NAME_MAX];
 	uint64_t if_revision;
 	uint64_t version, level, device, retries, delay_s, patience_s;

@@ -16,30 +16,20 @@ enum scope {
 };
 
 static const enum scope scopes[METHOD_MAX] = {
-	[METHOD_GUEST_SHOW] = SCOPE_GUEST,
-	[METHOD_GUEST_HISTORY] = SCOPE_GUEST,
-	[METHOD_WHY] = SCOPE_GUEST,
-	[METHOD_GUEST_START] = SCOPE_GUEST,
-	[METHOD_GUEST_STOP] = SCOPE_GUEST,
-	[METHOD_GUEST_PAUSE] = SCOPE_GUEST,
-	[METHOD_GUEST_RESUME] = SCOPE_GUEST,
-	[METHOD_GUEST_REBOOT] = SCOPE_GUEST,
-	[METHOD_GUEST_RESET] = SCOPE_GUEST,
-	[METHOD_GUEST_CONSOLE] = SCOPE_GUEST,
-	[METHOD_GUEST_SEND_KEY] = SCOPE_GUEST,
-	[METHOD_GUEST_SCREENSHOT] = SCOPE_GUEST,
-	[METHOD_GUEST_LIST] = SCOPE_FILTERED,
-	[METHOD_GUEST_PAGE] = SCOPE_FILTERED,
-	[METHOD_NODE_LIST] = SCOPE_FILTERED,
-	[METHOD_EVENTS] = SCOPE_FILTERED,
-	[METHOD_EVENTS_WAIT] = SCOPE_FILTERED,
-	[METHOD_HISTORY] = SCOPE_FILTERED,
-	[METHOD_TASK_LIST] = SCOPE_FILTERED,
-	[METHOD_TASK_SHOW] = SCOPE_FILTERED,
-	[METHOD_WHOAMI] = SCOPE_FILTERED,
-	[METHOD_TOKEN_LIST] = SCOPE_FILTERED,
-	[METHOD_TOKEN_CREATE] = SCOPE_FILTERED,
-	[METHOD_TOKEN_DELETE] = SCOPE_FILTERED,
+	[METHOD_GUEST_SHOW] = SCOPE_GUEST,       [METHOD_GUEST_HISTORY] = SCOPE_GUEST,
+	[METHOD_GUEST_DEFINITION] = SCOPE_GUEST, [METHOD_WHY] = SCOPE_GUEST,
+	[METHOD_GUEST_START] = SCOPE_GUEST,      [METHOD_GUEST_STOP] = SCOPE_GUEST,
+	[METHOD_GUEST_PAUSE] = SCOPE_GUEST,      [METHOD_GUEST_RESUME] = SCOPE_GUEST,
+	[METHOD_GUEST_REBOOT] = SCOPE_GUEST,     [METHOD_GUEST_RESET] = SCOPE_GUEST,
+	[METHOD_GUEST_CONSOLE] = SCOPE_GUEST,    [METHOD_GUEST_SEND_KEY] = SCOPE_GUEST,
+	[METHOD_GUEST_SCREENSHOT] = SCOPE_GUEST, [METHOD_GUEST_LIST] = SCOPE_FILTERED,
+	[METHOD_GUEST_PAGE] = SCOPE_FILTERED,    [METHOD_NODE_LIST] = SCOPE_FILTERED,
+	[METHOD_EVENTS] = SCOPE_FILTERED,        [METHOD_EVENTS_WAIT] = SCOPE_FILTERED,
+	[METHOD_HISTORY] = SCOPE_FILTERED,       [METHOD_TASK_LIST] = SCOPE_FILTERED,
+	[METHOD_TASK_SHOW] = SCOPE_FILTERED,     [METHOD_TASK_WAIT] = SCOPE_FILTERED,
+	[METHOD_COMMAND_RUN] = SCOPE_FILTERED,   [METHOD_COMMAND_READ] = SCOPE_FILTERED,
+	[METHOD_WHOAMI] = SCOPE_FILTERED,        [METHOD_TOKEN_LIST] = SCOPE_FILTERED,
+	[METHOD_TOKEN_CREATE] = SCOPE_FILTERED,  [METHOD_TOKEN_DELETE] = SCOPE_FILTERED,
 };
 
 static void take_grant(struct peer *peer, const struct grant *grant)
@@ -91,6 +81,10 @@ int rights_identify(const struct model *m, int64_t now_us, struct peer *peer, st
 	peer->groups[0] = peer->token[0] = '\0';
 	if (!id_is_none(&peer->token_sum))
 		return identify_token(m, now_us, peer, ret_err);
+	if (peer->is_web) {
+		peer->role = ROLE_NONE;
+		return err_set(ret_err, -EACCES, "permission denied: this request has no token");
+	}
 	if (u && u->is_unix)
 		take_grant(peer, &u->grant);
 	if (peer->role != ROLE_NONE)
@@ -106,6 +100,10 @@ int rights_check(const struct model *m, const struct call *call, struct err *ret
 	const struct params *p = &call->params;
 	const struct peer *peer = &call->peer;
 
+	if (peer->only_reads && method_role(method) != ROLE_READ &&
+	    !(method == METHOD_GUEST_RESTORE && p->dry_run))
+		return err_set(ret_err, -EACCES, "permission denied: a plan cannot request %s",
+			       method_text(method));
 	if (rights_are_limited(peer) && scopes[method] == SCOPE_CLOSED)
 		return err_set(ret_err, -EACCES,
 			       "permission denied: %s is limited to the guests of %s; see `domus "

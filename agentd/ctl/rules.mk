@@ -2,7 +2,7 @@
 # cluster, storage and fence: what engine.h shows of itself; nothing here calls them.
 ROOMS += ctl
 ctl.dir := agentd/ctl
-ctl.may := base policy hypervisor spec guard engine alert repository recorder runner auditor history inventory proto outline cluster storage fence
+ctl.may := base policy hypervisor spec guard engine alert repository recorder runner auditor spool history inventory proto outline cluster storage fence
 ctl.pkg := libqb jansson glib-2.0 libcrypto
 ctl.adapters := ctl.c ipc.c qb_loop.c stream.c
 ctl.units := dispatch check api_ledger api_agree api_refuse ipc

@@ -13,6 +13,7 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 #include <unistd.h>
@@ -22,6 +23,7 @@
 #define ACCEPT_US       US_PER_MS /* between two connections */
 #define STUCK_US        (5 * US_PER_S)
 #define REQUEST_US      (US_PER_S / PROTO_RATE_PER_S)
+#define COST_FACTOR     5 /* an account gets at most a fifth of the loop's time */
 #define BURST_US        (100 * REQUEST_US)
 
 struct connection {
@@ -92,11 +94,12 @@ static void plan(struct connection *c)
 		env_defer(env, &c->turn, take_turn, c);
 }
 
-static void charge(struct stream *s, const struct connection *payer)
+static void charge(struct stream *s, const struct connection *payer, struct mono began)
 {
-	struct mono now = env_now(&s->env);
+	int64_t cost_us =
+		MAX(REQUEST_US, MIN(COST_FACTOR * mono_diff_us(env_now(&s->env), began), US_PER_S));
 	struct mono free_at =
-		mono_add(mono_diff_us(payer->free_at, now) > 0 ? payer->free_at : now, REQUEST_US);
+		mono_add(mono_diff_us(payer->free_at, began) > 0 ? payer->free_at : began, cost_us);
 
 	for (size_t i = 0; i < s->connections.n; i++)
 		if (s->connections.v[i]->peer.uid == payer->peer.uid)
@@ -107,15 +110,16 @@ static void take_turn(void *ctx)
 {
 	struct connection *c = ctx;
 	struct stream *s = c->stream;
-	int64_t early_us = mono_diff_us(c->free_at, env_now(&s->env)) - BURST_US;
+	struct mono now = env_now(&s->env);
+	int64_t early_us = mono_diff_us(c->free_at, now) - BURST_US;
 	size_t len = (size_t)((char *)memchr(c->in.data, '\n', c->in.len) - c->in.data);
 
 	if (early_us > 0) {
 		env_timer(&s->env, &c->turn, early_us, take_turn, c);
 		return;
 	}
-	charge(s, c);
 	s->ops->request(s->ctx, (struct ipc_client *)c, &c->peer, c->in.data, len);
+	charge(s, c, now);
 	env_cancel(&s->env, &c->turn);
 	c->in.len -= len + 1;
 	memmove(c->in.data, c->in.data + len + 1, c->in.len + 1);
@@ -209,19 +213,23 @@ bool stream_attach(struct stream *s, struct ipc_client *client, int fd)
 	return c->attached >= 0;
 }
 
-/* The ledger bounds the number of tasks. */
+/* The runner bounds the number of delegates. */
 static bool has_room(const struct stream *s, struct connection *c)
 {
-	size_t of_account = 0;
+	size_t of_account = 0, of_people = 0;
 
 	for (size_t i = 0; i < s->connections.n; i++) {
-		if (s->connections.v[i]->peer.uid != c->peer.uid)
+		const struct connection *other = s->connections.v[i];
+
+		of_people += !other->peer.is_web;
+		if (other->peer.uid != c->peer.uid)
 			continue;
-		of_account += !s->connections.v[i]->peer.task;
-		c->free_at = s->connections.v[i]->free_at;
+		of_account += !other->peer.is_delegate;
+		c->free_at = other->free_at;
 	}
-	return c->peer.task ||
-	       (of_account < PROTO_PER_ACCOUNT && s->connections.n < CONNECTIONS_MAX);
+	if (c->peer.is_delegate || c->peer.is_web)
+		return c->peer.is_delegate || of_account < PROTO_WEB_CONNECTIONS;
+	return of_account < PROTO_PER_ACCOUNT && of_people < CONNECTIONS_MAX;
 }
 
 static void resume_accepting(void *ctx)

@@ -54,6 +54,9 @@ is down they are not monitored. The other nodes wait 30 seconds for it, and then
 *--socket* _SUFFIX_
 	Distinguishes this agent's local socket from others in the same network namespace.
 
+*--web-user* _NAME_
+	The account of *domus-webd*(8). Default: domus-web.
+
 *--methods*
 	Only lists the methods of the local API: see *domus-api*(7).
 

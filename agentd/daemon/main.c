@@ -71,7 +71,7 @@ struct agent {
 	struct inventory *inventory;
 	char task_program[PATH_MAX], task_logs[PATH_MAX];
 	struct runner *runner;
-	char audit_helper[PATH_MAX], audit_directory[PATH_MAX], uploads[PATH_MAX];
+	char audit_helper[PATH_MAX], audit_directory[PATH_MAX], uploads[PATH_MAX], spool_helper[PATH_MAX];
 	struct auditor *auditor;
 	struct desk *desk;
 	struct goodbye *goodbye;
@@ -237,8 +237,9 @@ static void open_runner(struct agent *a, const struct children *children)
 	if (access(a->task_program, X_OK) < 0)
 		find_helper("../bin/domus", a->task_program);
 	snprintf(a->task_logs, sizeof(a->task_logs), "%s/tasks", a->options.state_dir);
+	snprintf(a->uploads, sizeof(a->uploads), "%s/uploads", a->options.state_dir);
 	a->runner = runner_new(&(struct runner_conf){ a->env, *children, a->engine, &a->share.branches[SIDE_FOR_LOGS].side, a->incarnation,
-						      a->task_program, a->task_logs, a->options.socket });
+						      a->task_program, a->task_logs, a->options.socket, a->uploads });
 }
 
 static void open_auditor(struct agent *a, const struct children *children)
@@ -252,9 +253,9 @@ static void open_auditor(struct agent *a, const struct children *children)
 static int open_ctl(struct agent *a, struct err *ret_err)
 {
 	const struct ctl_services services = { &a->share.branches[SIDE_FOR_METER].side, a->repositories, a->recorder, a->inventory, a->runner,
-					       a->auditor, a->loop, a->uploads };
+					       a->auditor, a->loop, a->uploads, a->spool_helper, a->options.web_user, child_runner_children(a->children) };
 
-	snprintf(a->uploads, sizeof(a->uploads), "%s/uploads", a->options.run_dir);
+	find_helper("domus-spool", a->spool_helper);
 	return ctl_new(&a->env, a->engine, &services, a->options.socket, &a->ctl, ret_err);
 }
 

@@ -20,6 +20,7 @@ static const struct option table[] = {
 	{ "debug", no_argument, NULL, 'd' },		{ "methods", no_argument, NULL, 'M' },
 	{ "version", no_argument, NULL, 'v' },		{ "help", no_argument, NULL, 'h' },
 	{ "xen", required_argument, NULL, 'x' },	{ "history-interval", required_argument, NULL, 'i' },
+	{ "web-user", required_argument, NULL, 'w' },
 	{ NULL, 0, NULL, 0 },
 };
 
@@ -36,6 +37,7 @@ static const char help[] =
 	"  --memory-mib N    memory for guests; default: the machine's, less 512 MiB (or a quarter, if that is less)\n"
 	"  --history-interval SECONDS  between two samples of load; 0 turns the history off; default 60\n"
 	"  --socket SUFFIX   tells this agent's socket from others' in one network namespace\n"
+	"  --web-user NAME   the account of domus-webd; default domus-web\n"
 	"  --debug           log more\n"
 	"  --methods         only list the methods of the local API; see domus-api(7)\n";
 
@@ -95,6 +97,7 @@ static int set(struct options *o, int option, const char *value)
 		return *end || !o->memory_mib || o->memory_mib > (1u << 24) ? usage("--memory-mib must be a number of MiB", value) : 0;
 	case 'i': return set_interval(o, value);
 	case 'S': o->socket = value; return 0;
+	case 'w': o->web_user = value; return 0;
 	case 'd': o->debug = true; return 0;
 	case 'v': puts("domus-agentd " DOMUS_VERSION); return 1;
 	case 'M': list_methods(); return 1;
@@ -109,7 +112,7 @@ int options_read(int argc, char **argv, struct options *ret, int *ret_status)
 	int option, rc;
 
 	*ret = (struct options){ .run_dir = "/run/domus", .state_dir = "/var/lib/domus", .fence_dir = "/usr/sbin",
-				 .secrets_dir = "/etc/domus", .history_interval_s = HISTORY_INTERVAL_S,
+				 .secrets_dir = "/etc/domus", .web_user = "domus-web", .history_interval_s = HISTORY_INTERVAL_S,
 				 .memory_mib = default_memory(), .cpus = cpus > 0 ? (uint32_t)cpus : 1 };
 	while ((option = getopt_long(argc, argv, "", table, NULL)) != -1) {
 		rc = set(ret, option, optarg);

@@ -15,6 +15,7 @@ struct options {
 	const char *secrets_dir;	/* what this node has to show to servers */
 	const char *cgroup;		/* for the guests' cgroups, or NULL */
 	const char *socket;		/* suffix of the local socket's name, or NULL */
+	const char *web_user;		/* the account of domus-webd */
 	const char *xen_program;	/* instead of domus-xen, on any host; or NULL */
 	enum accel accel;
 	uint64_t memory_mib;		/* for guests; default: the machine's, less 512 MiB or a quarter, whichever is less */

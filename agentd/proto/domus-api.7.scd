@@ -39,11 +39,14 @@ _now_us_
 _request_
 	In a refusal with the code _unknown_: the request's id, for the method *request*.
 
+_unauthenticated_
+	In a refusal with the code _denied_: the credential itself is missing, unknown or expired.
+
 All times are microseconds since 1970, UTC.
 
 # ROLES
 
-Each method names the least role that it needs; see *domus-users*(7). _domus_ stands for an admin or a member of that Unix group, and _any_ for each user.
+Each method names the least role that it needs; see *domus-users*(7). _domus_ stands for an admin or a member of that Unix group, _any_ for each user, and _none_ for *domus-webd*(8) itself.
 A request may have the keys _token_, and _sudo\_user_ and _from_ for the audit log, beside _method_. Without a token the caller is its Unix account.
 
 # METHODS
@@ -117,6 +120,9 @@ TASK
 	{id, kind, state, actor, node, object, part, began_us, ended_us, cancelled_by, exit_code, result, progress, cleaning, leftovers:[POOL/NAME]}; see *domus-task*(7).
 	_object_ is null or {type, pool, name}, and _part_ is the last further object that it has claimed. _progress_ is null or the volume that is being copied, as {pool, name, size, per_cent}.
 	_node_ is null for a task without a process. _cleaning_ is true while the leftovers of an ended task are being removed.
+
+UPLOAD
+	{name, size, received, complete, expires_us}; see *domus-users*(7).
 
 AUDIT
 	{time_us, node, user, account, sudo_user, credential, from, task, method, params, outcome, skipped?}. The method of a login is _login_. _skipped_ counts the refusals before it that have no record.
@@ -204,7 +210,7 @@ together migrate as one, and a guest remembers its _home_ (*failback* in *domus-
 # LIMITS
 
 A request has at most 128 KiB and 16 nested levels. A client may have 16 unanswered requests and sends at most 500 in a second; 64 clients of root and 64 of the group _domus_ can be connected.
-The stream socket takes 256 clients, and of one account 16 with 500 requests a second together.
+The stream socket takes 256 clients, and of one account 16 with 500 requests a second and a fifth of the agent's time together. *domus-webd* has 192 connections more, at that rate.
 A request whose outcome is not known after 30 s is answered with _unknown_.
 
 # SEE ALSO

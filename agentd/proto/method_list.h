@@ -43,6 +43,8 @@ METHOD(TASK_LIST, task_list, "task.list", READ,
        "[TASK], the newest last; max: of those that are over, only the last so many",
        MAY_NUMBER(max, 1, INT32_MAX))
 METHOD(TASK_SHOW, task_show, "task.show", READ, "TASK", TASK_ID)
+METHOD(TASK_WAIT, task_wait, "task.wait", READ, "TASK, when it has ended or at the timeout",
+       TASK_ID, NEEDS_NUMBER(timeout_ms, 1, PROTO_WAIT_MAX_MS))
 METHOD(TASK_LOG, task_log, "task.log", READ,
        "{text, next, more}: what the task has printed, from byte `at` on; ask again with next",
        TASK_ID, MAY_NUMBER(at, 0, INT32_MAX))
@@ -61,6 +63,17 @@ METHOD(TASK_DISCARD, task_discard, "task.discard", OPERATE,
        POOL, NEEDS(NAME, name))
 METHOD(TASK_KEEP, task_keep, "task.keep", OPERATE,
        "for a task's process: what it has created so far stays")
+
+METHOD(COMMAND_RUN, command_run, "command.run", USE,
+       "for callers of domus-webd: runs command, which is {words:[text], files?:{path:text}}, in a "
+       "jail, and answers {exit_code, output, errors}. The conditions hold for its request of "
+       "`method`; name: the guest of if_revision",
+       NEEDS_AS(NAME, "method", kind), NEEDS_AS(OBJECT, "command", data), MAY(NAME, name),
+       IF_REVISION, KEY)
+METHOD(COMMAND_READ, command_read, "command.read", READ,
+       "likewise, but the command can change nothing", NEEDS_AS(NAME, "method", kind),
+       NEEDS_AS(OBJECT, "command", data), MAY(NAME, name), IF_REVISION)
+#include "proto/method_list_web.h"
 
 METHOD(WHOAMI, whoami, "whoami", READ, "{name, role, groups, token, account} of the caller")
 METHOD(USER_LIST, user_list, "user.list", ADMIN,
@@ -276,14 +289,19 @@ METHOD(SNAPSHOT_REVERT, snapshot_revert, "snapshot.revert", OPERATE,
        "likewise; a guest also gets the definition of that moment", OF_SNAPSHOT, KEY)
 METHOD(IMAGE_IMPORT, image_import, "image.import", OPERATE,
        "a new volume of a file on the node that is asked (only for root), of a web server's (for "
-       "others: within allow.list), or of this connection's upload, "
-       "which path then only names; beside: as in volume.create",
+       "others: within allow.list), or of the caller's upload, "
+       "which path then only describes; beside: as in volume.create",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), MAY(TEXT, sha256),
-       MAY(TEXT, beside), MAY(BOOL, upload), KEY)
-METHOD(IMAGE_UPLOAD, image_upload, "image.upload", OPERATE,
-       "takes the parts of an image in order, in base64; it is kept until this connection ends or "
-       "begins another",
-       NEEDS_NUMBER(at, 0, INT64_MAX), NEEDS(OBJECT_OR_TEXT, data))
+       MAY(TEXT, beside), MAY(NAME, upload), KEY)
+METHOD(UPLOAD_LIST, upload_list, "upload.list", OPERATE,
+       "[UPLOAD]: the caller's, on the node that is asked")
+METHOD(UPLOAD_SHOW, upload_show, "upload.show", OPERATE, "UPLOAD", NEEDS(NAME, name))
+METHOD(UPLOAD_WRITE, upload_write, "upload.write", OPERATE,
+       "a socket comes with the reply. Send it the bytes from `at` on, shut it down for writing, "
+       "and read UPLOAD or {code, error}. size: of the whole. temporary: it is deleted when this "
+       "connection ends or begins another such",
+       NEEDS(NAME, name), SIZE, MAY_NUMBER(at, 0, INT64_MAX), MAY(BOOL, temporary))
+METHOD(UPLOAD_DELETE, upload_delete, "upload.delete", OPERATE, "deletes it", NEEDS(NAME, name))
 METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node that is asked",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), KEY)
 
@@ -306,6 +324,10 @@ METHOD(GUEST_SHOW, guest_show, "guest.show", READ,
        "failures, stop_timeout_s, snapshots?:[{name, volumes:[{pool, name}]}], "
        "operation, domain, last_move}, where last_move is null or "
        "{from, to, total_ms, downtime_ms, index, time_us} of the last migration that succeeded",
+       NEEDS(NAME, name))
+METHOD(GUEST_DEFINITION, guest_definition, "guest.definition", READ,
+       "{definition, revision}: the one for its next start; as it was sent over HTTPS, unless it "
+       "has changed since",
        NEEDS(NAME, name))
 METHOD(GUEST_PAGE, guest_page, "guest.page", READ,
        "the next 50 guests in the order of their names, each as guest.show gives it; name: the "

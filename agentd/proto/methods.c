@@ -41,21 +41,9 @@ enum role method_role(enum method m)
 }
 
 /* Here a parameter is its name. */
-#define NEEDS_AS(type, name, field)	     name
-#define NEEDS(type, field)		     #field
-#define NEEDS_NUMBER(field, min, max)	     #field
-#define MAY_AS(type, name, field)	     name "?"
-#define MAY(type, field)		     #field "?"
-#define MAY_NUMBER(field, min, max)	     #field "?"
-#define MAY_NUMBER_AS(name, field, min, max) name "?"
-#define POOL				     "pool?"
-#define SIZE				     "size"
-#define TASK_ID				     "id"
-#define COUNTS				     "keep_last?", "hourly?", "daily?", "weekly?", "monthly?"
-#define AS_OF				     "as_of?"
-#define KEY				     "idempotency_key?"
-#define IF_REVISION			     "if_revision?"
-#define OF_SNAPSHOT			     "pool?", "name?", "guest?", "snapshot"
+#define REQUIRED(type, name, ...) name
+#define OPTIONAL(type, name, ...) name "?"
+#include "method_params.h"
 
 static const struct {
 	const char *help, *params[PROTO_PARAMS_MAX + 1];

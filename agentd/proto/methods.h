@@ -25,6 +25,7 @@
 #define PROTO_GROUP	     "domus"		/* its members have ROLE_HOSTS */
 #define PROTO_TOKEN_PREFIX   "domus_"
 #define PROTO_PER_ACCOUNT    16			/* connections to the stream socket */
+#define PROTO_WEB_CONNECTIONS 192		/* of domus-webd, beside those of all others */
 #define PROTO_ORDER_MS	     30000		/* then an order's outcome is "unknown" */
 #define PROTO_CURRENT_MS     5000		/* then a read with `current` is refused */
 #define PROTO_WAIT_MAX_MS    60000		/* of events.wait */
@@ -33,12 +34,11 @@
 #define PROTO_EVENTS_MAX     200		/* in one reply */
 #define PROTO_EXPORT_PART    (1024 * 1024)	/* bytes in one reply, as twice as many digits */
 #define PROTO_IMPORT_PART    (48 * 1024)	/* bytes in one request, that a client should send */
-#define PROTO_UPLOAD_PART    ((size_t)90 * 1024)	/* likewise, of image.upload */
-#define PROTO_UPLOAD_MAX     ((size_t)128 << 20)	/* of all uploads on a node together */
 #define PROTO_LOG_PART	     ((size_t)24 * 1024)	/* bytes in one reply of task.log */
 
 /* Between an agent and the process of its task. */
 #define PROTO_TASK_OPTION    "--task"
+#define PROTO_UPLOADS	     "/uploads"		/* where a caller of domus-webd finds its uploads */
 #define PROTO_LOG_SUFFIX     ".log"		/* after the task's id */
 
 /* METHOD_STATUS and so on: method_list.h says what each does. */
@@ -53,7 +53,7 @@ TABLE_DECLARE(method, enum method);
 
 /* What a caller may do; a higher one includes the lower. */
 enum role {
-	ROLE_NONE,
+	ROLE_NONE,	/* of a method: it is for domus-webd alone */
 	ROLE_OWN,	/* of methods only: any user may change this for itself */
 	ROLE_READ,	/* a viewer; a method with this role changes nothing */
 	ROLE_USE,

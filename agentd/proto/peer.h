@@ -8,13 +8,25 @@
 
 #include <stdint.h>
 
+/* An idempotency key with the sum of its request, and a guest's revision; each may be none. */
+struct request_conditions {
+	enum method method;
+	struct id key, sum;
+	uint64_t revision;
+};
+
 struct peer {
 	/* By the kernel's word, and by the host's accounts. */
 	unsigned int uid, gid;
 	int pid;
 	char account[64];    /* its name, or its number */
 	enum role host_role; /* as root, or as a member of the group domus; else ROLE_NONE */
-	uint64_t task; /* whose process it is; 0: none. Then all else is of who has submitted it */
+	bool is_web;         /* the account of domus-webd, which has no rights but a token's */
+
+	/* Of a process that the agent has started for a caller. All else is then that caller's. */
+	bool is_delegate, only_reads;
+	uint64_t task;                        /* 0: none */
+	struct request_conditions conditions; /* for its request of that method */
 
 	/* What its requests say. */
 	struct id token_sum; /* none: it has no token */

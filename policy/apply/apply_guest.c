@@ -153,6 +153,15 @@ void definition_take(struct guest *g, const struct guest *def)
 		vec_push(&g->wants, def->wants.v[i]);
 }
 
+void definition_take_sent(struct guest *g, const struct guest *def)
+{
+	if (!def->sent)
+		return;
+	g->sent = g->sent ?: mem_new(struct sent_definition);
+	free(g->sent->text);
+	*g->sent = (struct sent_definition){ mem_strdup(def->sent->text), def->sent->sum };
+}
+
 int apply_guest_define(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g;
@@ -179,6 +188,7 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 		map_put(m->guests, g->name, g);
 	}
 	definition_take(g, c->guest);
+	definition_take_sent(g, c->guest);
 	g->defined = m->level >= 6 ? m->index : 0;
 	lookup_add_guest(m, g);
 	if (g->saved && !memory_fits(g->saved->machine, g))

@@ -193,6 +193,7 @@ int apply_guest_change(struct model *m, const struct command *c, struct err *ret
 	if (rc < 0)
 		return rc;
 	g->change.failed[0] = '\0';
+	definition_take_sent(g, c->guest);
 	if (m->level >= NOTICE_LEVEL && changes_nothing(g, c))
 		return 0;
 	if (g->saved && !memory_fits(g->saved->machine, c->guest))

@@ -12,6 +12,8 @@
 int definition_check_parts(const struct model *m, const struct guest *def, struct err *ret_err);
 /* Copies @def into @g, all but the name. The caller sees to the lookup. */
 void definition_take(struct guest *g, const struct guest *def);
+/* Keeps the text as which @def was sent, if it has one. */
+void definition_take_sent(struct guest *g, const struct guest *def);
 
 /* apply_machine.c: @def becomes the only definition of a guest without a process. */
 void definition_replace(struct model *m, struct guest *g, const struct guest *def);

@@ -161,6 +161,12 @@ static const struct field memory_rows[] = {
 };
 const struct record_type memory_record = RECORD(memory, memory_rows);
 
+static const struct field sent_rows[] = {
+	ROW(1, ID, sent_definition, sum, ALWAYS),
+	ROW(2, STRING, sent_definition, text, .max = MODEL_SENT_MAX, ALWAYS),
+};
+static const struct record_type sent_record = RECORD(sent_definition, sent_rows);
+
 static const struct field guest_snapshot_rows[] = {
 	ROW(1, OPTION, guest_snapshot, definition, .of = &definition_record),
 	ROW(2, U64, guest_snapshot, index, ALWAYS),
@@ -277,6 +283,7 @@ static const struct field guest_rows[] = {
 	TEXT(233, guest, save_failed, .since = 6),
 	ROW(234, OPTION, guest, saved, .of = &memory_record, .since = 6),
 	ROW(235, OPTION, guest, saving, .of = &memory_record, .since = 6),
+	ROW(58, OPTION, guest, sent, .of = &sent_record, .since = 9),
 	LIST(54, guest, snapshots, MODEL_SNAPSHOTS_MAX, guest_snapshot_record, .since = 9),
 	ROW(156, STRING, guest, spec, .max = COMMAND_SPEC_MAX, ALWAYS),
 	ROW(180, U32, guest, spec_level, .since = 6),

@@ -115,7 +115,7 @@ def test_an_operator_installs_backs_up_and_restores(cluster, files):
         run(n1, "mail", command)
     assert cluster.disk("base").read_bytes()[:4] == b"data"
     assert {task["actor"]["name"] for task in domus(n1, "task", "list") if task["kind"] in ("install", "restore")} == {"mail"}
-    assert not list(n1.exec("find", "/run/domus/uploads", "-type", "f").stdout)
+    wait_for(lambda: not n1.exec("find", "/var/lib/domus/uploads", "-type", "f").stdout, 30, "an upload stays")
 
     domus(n1, "guest", "define", "-", stdin=json.dumps({**guest_spec(cluster.lab, "booted", 9, "base")}))
     domus(n1, "backup", "create", "booted", "--to", "nas")

@@ -118,6 +118,7 @@ static void fill_guest(struct model *m)
 	g->downtime.kind = DOWNTIME_DOWN;
 	g->recovery = RECOVERY_PENDING;
 	STRCPY(g->group, "shop");
+	g->sent = mem_dup(&(struct sent_definition){ mem_strdup("{}"), { { 1 } } }, sizeof(*g->sent));
 	fill_memories(g);
 	EMPTY(g->snapshots);
 	vec_push(&g->snapshots, (struct guest_snapshot){ "s1", 4, filled_definition(g) });

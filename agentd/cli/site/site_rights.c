@@ -3,13 +3,13 @@
  * refuse each of them, but only after the changes before it are made. */
 #include "site_plan.h"
 
-#include "cli/upload.h"
+#include "cli/task/jail.h"
 
 #include "base/url.h"
 #include "policy/user.h"
 #include "spec/spec.h"
 
-#include <sys/stat.h>
+#include <unistd.h>
 
 #define KERNEL "only root may give it a kernel and an initrd of this host"
 
@@ -28,16 +28,14 @@ static bool is(const struct site_change *c, const char *noun, const char *verb)
 
 static const char *image_problem(struct site_plan *p, const char *image)
 {
-	struct stat st;
-
 	if (url_is(image))
 		return allowed_has(p->model, image)
 			       ? NULL
 			       : "only root may import from this URL; see `domus allow list`";
-	return stat(image, &st) == 0 && (uint64_t)st.st_size <= PROTO_UPLOAD_MAX
-		       ? NULL
-		       : "only root may import a file of more than 128 MiB, or one that you cannot "
-			 "read";
+	if (p->cli->io->is_jailed && !jail_owns(image))
+		return "a request over HTTPS cannot name a host's file; upload it, and "
+		       "name " PROTO_UPLOADS "/NAME";
+	return access(image, R_OK) == 0 ? NULL : "you cannot read this file";
 }
 
 static bool has_kernel(const char *definition)

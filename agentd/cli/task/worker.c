@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The process of a task. It takes on its caller's user, directory, environment and input, and runs
- * the subcommand. Its standard input is the agent's JSON, and its standard output the task's result. */
+ * the subcommand. Its standard input is the agent's JSON, and its standard output the task's result.
+ * For a caller of domus-webd it enters a jail instead, and may also run a subcommand that is no task. */
 #include "worker.h"
+
+#include "jail.h"
 
 #include "base/mem.h"
 #include "base/wire.h"
@@ -103,6 +106,27 @@ static void take_hello(const struct frame *hello, struct cli_io *io)
 	take_environment(&w);
 }
 
+static void keep_open(void *ctx)
+{
+	(void)ctx;
+}
+
+/* The agent's socket is in the network namespace that the jail leaves. */
+static int enter_jail(struct worker *w, const json_t *job, struct err *ret_err)
+{
+	const json_t *jail = json_object_get(job, "jail");
+	const struct jail_conf conf = { cli_str(jail, "spool"), cli_str(jail, "user"),
+					json_object_get(json_object_get(job, "command"), "files"),
+					cli_int(job, "id") != 0 };
+
+	if (!client_connect_stream(w->socket, &w->line))
+		return fail(ret_err, "cannot connect to the agent");
+	w->lent = *w->line.ops;
+	w->lent.close = keep_open;
+	w->line.ops = &w->lent;
+	return jail_enter(&conf, ret_err);
+}
+
 /* A caller may stand in a directory that only root can enter, or on NFS in one that root cannot. */
 static int prepare(struct worker *w, const json_t *job, struct cli_io *io, struct err *ret_err)
 {
@@ -110,11 +134,14 @@ static int prepare(struct worker *w, const json_t *job, struct cli_io *io, struc
 	bool has_follower = *cli_str(job, "follower"), has_entered;
 	pid_t agent = getppid();
 
-	w->log = move_up(worker_log_open(cli_str(job, "logs"), cli_int(job, "id")));
+	if (!freopen("/dev/null", "r", stdin))
+		return fail(ret_err, "/dev/null");
+	if (cli_int(job, "id"))
+		w->log = move_up(worker_log_open(cli_str(job, "logs"), cli_int(job, "id")));
 	if (has_follower && meet_follower(w, job, &hello, ret_err) < 0)
 		return -EIO;
 	has_entered = !has_follower || fchdir(hello.fds[0]) == 0;
-	if (become_caller(job, ret_err) < 0)
+	if ((io->is_jailed ? enter_jail(w, job, ret_err) : become_caller(job, ret_err)) < 0)
 		return -EIO;
 	if (!has_entered && fchdir(hello.fds[0]) < 0)
 		return fail(ret_err, "cannot enter the caller's directory");
@@ -129,8 +156,11 @@ static int prepare(struct worker *w, const json_t *job, struct cli_io *io, struc
 static enum reply_code connect_agent(void *ctx, const char *suffix, struct client *ret,
 				     struct err *ret_err)
 {
+	const struct worker *w = ctx;
+
 	(void)suffix;
-	return client_connect(((struct worker *)ctx)->socket, ret, ret_err);
+	*ret = w->line;
+	return w->line.ops ? REPLY_OK : client_connect(w->socket, ret, ret_err);
 }
 
 static int run(const json_t *job, const struct cli_io *io)
@@ -145,6 +175,19 @@ static int run(const json_t *job, const struct cli_io *io)
 	return cli_main((int)n + 1, (char **)argv, io);
 }
 
+static int run_task(struct worker *w, const json_t *job, struct cli_io *io)
+{
+	int code;
+
+	io->worker = w;
+	io->is_outermost = true;
+	worker_streams_open(w, io);
+	code = run(job, io);
+	worker_streams_close(w, io, code);
+	fputs(w->result, stdout);
+	return code;
+}
+
 int worker_main(void)
 {
 	json_auto_t *job =
@@ -152,24 +195,28 @@ int worker_main(void)
 	struct worker w = { .kind = task_kind_parse(cli_str(job, "kind")),
 			    .socket = cli_str(job, "socket"),
 			    .follower = -1 };
-	struct cli_io io = {
-		.connect = connect_agent, .connect_ctx = &w, .worker = &w, .is_outermost = true
-	};
+	struct cli_io io = { stdin,
+			     stdout,
+			     stderr,
+			     .connect = connect_agent,
+			     .connect_ctx = &w,
+			     .is_jailed = json_object_get(job, "jail") };
 	struct err err;
 	int code;
 
-	if (!cli_int(job, "id")) {
+	if (!cli_int(job, "id") && !io.is_jailed) {
 		fputs("domus: only an agent runs " PROTO_TASK_OPTION "; see domus-task(7)\n",
 		      stderr);
 		return EXIT_USAGE;
 	}
 	if (prepare(&w, job, &io, &err) < 0) {
-		fputs(err.text, stdout);
-		return 1;
+		fputs(err.text, stderr);
+		code = err.code == -EINVAL ? EXIT_USAGE : 1;
+	} else {
+		code = cli_int(job, "id") ? run_task(&w, job, &io) : run(job, &io);
 	}
-	worker_streams_open(&w, &io);
-	code = run(job, &io);
-	worker_streams_close(&w, &io, code);
-	fputs(w.result, stdout);
+	/* A sanitizer's exit handler needs /proc. */
+	if (io.is_jailed && fflush(NULL) == 0)
+		_exit(code);
 	return code;
 }

@@ -9,6 +9,8 @@
 struct worker {
 	enum task_kind kind;
 	const char *socket;
+	struct client line; /* of a jailed one: its only connection, which all its steps share */
+	struct client_ops lent;
 	int follower, log;  /* descriptors; -1: there is none, or none any more */
 	struct buf pending; /* frames that the follower has not taken yet */
 	size_t logged;      /* bytes */

@@ -47,7 +47,7 @@ Others name no path on a host. They use these instead:
 
 - Repositories, by name, for backups and restores.
 - Volumes, as images and ISOs for *guest install*.
-- A file of up to 128 MiB that they can read themselves, which *domus* then uploads to the agent.
+- A file that they can read themselves, which *domus* then uploads to the agent.
 - URLs that begin with a prefix that root has allowed, for images and webhooks; and allowed programs, for alerts.
 
 ```
@@ -56,6 +56,11 @@ domus allow add /usr/local/sbin/page-me
 ```
 
 The node fetches such a URL with its own netrc, and follows the server's redirects.
+
+# UPLOADS
+
+An upload belongs to its user, and is on one node, below _/var/lib/domus/uploads_. For more room, mount a file system there or make that path a symbolic link.
+Uploads leave 1 GiB of their file system free, or a tenth of a small one. A user has up to 64 on a node. One is deleted a day after its last write; *domus* deletes its own after the import.
 
 # GROUPS
 

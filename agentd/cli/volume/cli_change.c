@@ -247,6 +247,8 @@ static int run_import(struct cli *cli)
 		ret = volume_name_in(cli, cli->args[1], &v);
 	if (ret)
 		return ret;
+	if (!url_is(cli->args[0]) && (ret = cli_check_path(cli, path)))
+		return ret;
 	if (!url_is(cli->args[0]) && access(path, F_OK) < 0 && errno == ENOENT)
 		return cli_error(cli, reply_exit_code(REPLY_FAILED), "image import: %s: this node has no such file; correct the name, or copy the file here", path);
 	params = volume_params(&v);
@@ -254,7 +256,7 @@ static int run_import(struct cli *cli)
 	volume_add_format(cli, params);
 	if (cli_flag(cli, OPT_SHA256))
 		json_object_set_new(params, "sha256", json_string(cli->options[OPT_SHA256]));
-	if (cli_flag(cli, OPT_NO_WAIT) && !url_is(cli->args[0]) && !cli_is_root(cli))
+	if (cli_flag(cli, OPT_NO_WAIT) && upload_is_needed(cli, cli_str(params, "path")))
 		ret = cli_fail(cli, REPLY_DENIED, "image import: only root may import a file with --no-wait");
 	ret = ret ?: upload_if_needed(cli, params);
 	if (ret) {

@@ -102,13 +102,13 @@ int runner_check(const struct runner *r, const struct peer *caller, struct err *
 {
 	if (access(r->conf.program, X_OK) < 0)
 		return err_set(ret_err, -EINVAL, "%s is not installed", r->conf.program);
-	if (!sees_our_files(caller->pid))
+	if (!caller->is_web && !sees_our_files(caller->pid))
 		return err_set(ret_err, -EINVAL,
 			       "the caller does not see the same file systems as the agent");
 	return 0;
 }
 
-static void input_out(const struct runner *r, const struct peer *caller, const char *command,
+void runner_input_out(const struct runner *r, const struct peer *caller, const char *command,
 		      const char *follower, struct buf *out)
 {
 	const struct task *t = task_find(engine_model(r->conf.engine), caller->task);
@@ -120,6 +120,13 @@ static void input_out(const struct runner *r, const struct peer *caller, const c
 	jsonw_kv_str(&j, "follower", follower);
 	jsonw_kv_u64(&j, "gid", caller->gid);
 	jsonw_kv_u64(&j, "id", caller->task);
+	if (caller->is_web) {
+		jsonw_key(&j, "jail");
+		jsonw_object(&j);
+		jsonw_kv_str(&j, "spool", r->conf.uploads);
+		jsonw_kv_str(&j, "user", caller->user);
+		jsonw_object_end(&j);
+	}
 	jsonw_kv_str(&j, "kind", t ? task_kind_text(t->kind) : "");
 	jsonw_kv_str(&j, "logs", r->conf.logs);
 	jsonw_kv_str(&j, "socket", r->conf.socket ?: "");
@@ -138,7 +145,8 @@ void runner_start(struct runner *r, uint64_t id, const struct peer *caller, cons
 
 	p->caller = *caller;
 	p->caller.task = id;
-	input_out(r, &p->caller, command, follower, &input);
+	p->caller.is_delegate = true;
+	runner_input_out(r, &p->caller, command, follower, &input);
 	spec.input = input.data;
 	if (r->conf.children.ops->spawn(r->conf.children.ctx, &spec, ended, p, &p->child, &err) < 0)
 		ended(p, &(struct child_end){ .status = 1, .err = err.text });
@@ -149,7 +157,7 @@ const struct peer *runner_caller_of(const struct runner *r, int pid)
 	for (size_t i = 0; i < r->processes.n; i++)
 		if (r->processes.v[i]->child && r->processes.v[i]->pid == pid)
 			return &r->processes.v[i]->caller;
-	return NULL;
+	return commands_caller_of(r, pid);
 }
 
 static void reported(void *ctx, const struct err *err, uint64_t index)
@@ -233,6 +241,7 @@ void runner_free(struct runner *r)
 	if (!r)
 		return;
 	logs_close(r);
+	commands_close(r);
 	while (r->processes.n)
 		remove_process(r, r->processes.v[0]);
 	vec_free(&r->processes);

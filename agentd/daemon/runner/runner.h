@@ -19,6 +19,7 @@ struct runner_conf {
 	const char *program; /* domus */
 	const char *logs;    /* a directory, which the first task creates */
 	const char *socket;  /* the suffix of this agent's socket, or NULL */
+	const char *uploads; /* the top of spool/spool.h */
 };
 
 struct runner;
@@ -44,7 +45,14 @@ void runner_submitting(struct runner *r);
 void runner_submitted(struct runner *r);
 /* The model may have changed. */
 void runner_poll(struct runner *r);
-/* If process @pid is a task's: who has submitted it, with `task` set. Else NULL. */
+/*
+ * Runs a subcommand without a task, for a caller of domus-webd. 0, and @done is called once; or -EBUSY, -EIO.
+ */
+int runner_run(struct runner *r, const struct peer *caller, const char *command,
+	       child_done_fn *done, void *ctx, struct err *ret_err);
+/* @done is not called. A subcommand that may change something runs to its end. */
+void runner_abandon(struct runner *r, const void *ctx);
+/* If the runner has started process @pid: for whom, with `is_delegate` set. Else NULL. */
 const struct peer *runner_caller_of(const struct runner *r, int pid);
 
 /* Reads up to PROTO_LOG_PART bytes from @offset on; as side_call. The answer -ENOENT: the node has no such log. */

@@ -10,10 +10,18 @@ struct runner {
 	VEC(struct process *) processes;
 	unsigned submissions; /* under way */
 	struct env_timer *look;
+	VEC(struct command_process *) commands; /* commands.c */
 	/* logs.c */
 	struct side_calls calls;
 	VEC(struct log_reader *) readers;
 };
+
+/* The standard input of `domus --task`. */
+void runner_input_out(const struct runner *r, const struct peer *caller, const char *command,
+		      const char *follower, struct buf *out);
+
+const struct peer *commands_caller_of(const struct runner *r, int pid);
+void commands_close(struct runner *r);
 
 void logs_open(struct runner *r);
 void logs_close(struct runner *r);
