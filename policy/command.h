@@ -96,7 +96,9 @@ struct command {
 	bool chain;			/* CMD_IMAGE_IMPORT: see struct volume_task */
 	bool only_new;			/* CMD_GUEST_DEFINE */
 	struct id key, key_sum;		/* of any kind: as in struct request_key; since level 9 */
-	struct id secret_sum;		/* CMD_TOKEN_CREATE: as in struct user_token */
+	struct id secret_sum;		/* of a token, link, session or ticket: as in struct user_token */
+	struct id credential;		/* the same of the one that it is made from */
+	struct web_settings *web;		/* owned */
 	uint64_t by_task;		/* of any kind: the task whose process requests it; since level 9 */
 	char *policy;			/* CMD_POLICY_SET: owned */
 };

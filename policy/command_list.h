@@ -371,3 +371,23 @@ COMMAND(TOKEN_DELETE, token_delete, "token-delete", 9, "name from")
 COMMAND(GUEST_GROUP, guest_group, "guest-group", 9, "name detail")
 /* people; text: a URL prefix or a program; ok: it is added, else removed */
 COMMAND(ALLOW, allow, "allow", 9, "text ok")
+
+/* ---- the web and its logins; all by people ---- */
+
+/* web: port, names, proxies, and an authority, which replaces an existing one only with force */
+COMMAND(WEB_ON, web_on, "web-on", 9, "web force")
+COMMAND(WEB_OFF, web_off, "web-off", 9, "")
+/* web: own; without it, the present one is removed */
+COMMAND(WEB_CERTIFICATE, web_certificate, "web-certificate", 9, "web")
+/* text: the hash, or "" for none; ok: PAM instead; epoch: the user's login_revision */
+COMMAND(USER_PASSWORD, user_password, "user-password", 9, "name text ok epoch")
+/* text: the secret, or "" for none; epoch: likewise */
+COMMAND(USER_TOTP, user_totp, "user-totp", 9, "name text epoch")
+COMMAND(LINK_CREATE, link_create, "link-create", 9, "name secret_sum")
+/* credential: a token, or with ok a link. Else by password; epoch: as above; size: the code's step */
+COMMAND(SESSION_BEGIN, session_begin, "session-begin", 9,
+	"secret_sum credential ok name epoch size")
+COMMAND(SESSION_END, session_end, "session-end", 9, "secret_sum")
+/* name: the guest; from: the user; detail: the console */
+COMMAND(TICKET_CREATE, ticket_create, "ticket-create", 9, "name from detail secret_sum credential")
+COMMAND(TICKET_USE, ticket_use, "ticket-use", 9, "secret_sum")

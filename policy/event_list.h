@@ -52,6 +52,11 @@ EVENT(USER_CREATED, "user.created", INFO,
 EVENT(USER_CHANGED, "user.changed", INFO, "user {user} has role {role}[, limited to {groups}]",
       "user", "role", "groups", "?unix")
 EVENT(USER_DELETED, "user.deleted", INFO, "deleted user {user} and its tokens", "user")
+EVENT(USER_PASSWORD_SET, "user.password-set", INFO, "user {user} has a new password", "user")
+EVENT(USER_PASSWORD_REMOVED, "user.password-removed", INFO, "user {user} has no password", "user")
+EVENT(USER_USES_PAM, "user.uses-pam", INFO, "PAM checks the password of user {user}", "user")
+EVENT(USER_TOTP_SET, "user.totp-set", INFO, "user {user} has a new TOTP secret", "user")
+EVENT(USER_TOTP_REMOVED, "user.totp-removed", INFO, "user {user} needs no TOTP code", "user")
 EVENT(TOKEN_CREATED, "token.created", INFO,
       "created token {user}/{token} with role {role}[, limited to {groups}]", "user", "token",
       "role", "groups")
@@ -60,6 +65,16 @@ EVENT(GUEST_GROUPED, "guest.grouped", INFO, "joined group {group}", "group")
 EVENT(GUEST_UNGROUPED, "guest.ungrouped", INFO, "left its group")
 EVENT(ALLOW_ADDED, "allow.added", INFO, "others than root may name {path}", "path")
 EVENT(ALLOW_REMOVED, "allow.removed", INFO, "only root may name {path} again", "path")
+
+/* The web; the subject is the cluster */
+EVENT(WEB_ON, "web.on", INFO, "the web is on, at port {port}", "#port")
+EVENT(WEB_OFF, "web.off", INFO, "the web is off")
+EVENT(WEB_AUTHORITY, "web.authority-created", INFO,
+      "created the certificate authority {fingerprint}", "fingerprint")
+EVENT(WEB_CERTIFICATE_SET, "web.certificate-set", INFO, "installed the certificate {fingerprint}",
+      "fingerprint")
+EVENT(WEB_CERTIFICATE_REMOVED, "web.certificate-removed", INFO, "removed the installed certificate")
+EVENT(WEB_LINK_CREATED, "web.link-created", INFO, "created a login link for {user}", "user")
 
 /* Tasks with a process; the subject is the object, or what the task has left behind */
 EVENT(TASK_DONE, "task.done", INFO, "task {task} ({kind} {object}) is done", "#task", "kind",

@@ -19,6 +19,7 @@
 #include "policy/model/model_template.h"
 #include "policy/model/model_update.h"
 #include "policy/model/model_user.h"
+#include "policy/model/model_web.h"
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -643,6 +644,9 @@ struct model {
 	VEC(struct user) users;		/* since level 9, as are the next two */
 	VEC(struct user_token) tokens;
 	VEC(struct allowed) allowed;
+	struct web_settings *web;		/* NULL: never set up. Since level 9, as are the next two */
+	VEC(struct web_session) sessions;	/* the newest last */
+	VEC(struct console_ticket) tickets;
 	VEC(struct recipient) recipients;	/* of alerts; since level 7 */
 	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
 	uint64_t index;			/* of the last entry applied */

@@ -17,6 +17,8 @@ extern const struct record_type template_version_record;
 extern const struct record_type guest_snapshot_record;
 extern const struct record_type task_record;                               /* task.c */
 extern const struct record_type user_record, token_record, allowed_record; /* user.c */
+/* web.c */
+extern const struct record_type web_record, key_pair_record, session_record, ticket_record;
 /* records_backup.c, as backups_record */
 extern const struct record_type backup_job_record, repository_record, repository_task_record;
 

@@ -18,6 +18,7 @@ typedef int apply_fn(struct model *m, const struct command *c, struct err *ret_e
 
 /* Finding what a command names; NULL with -ENOENT and a sentence. */
 struct guest *apply_find_guest(const struct model *m, const char *name, struct err *ret_err);
+struct user *apply_find_user(const struct model *m, const char *name, struct err *ret_err);
 struct node *apply_find_node(const struct model *m, uint32_t id, struct err *ret_err);
 /* Somebody could do it for @but, or to it. */
 bool apply_other_is_here(const struct model *m, const struct node *but);

@@ -4,6 +4,7 @@
 #include "apply_priv.h"
 
 #include "policy/user.h"
+#include "policy/web.h"
 
 #define LIFETIME_MAX_S (UINT64_C(3650) * 86400)
 
@@ -51,7 +52,7 @@ static int change_grant(struct grant *g, const struct command *c, struct err *re
 	return 0;
 }
 
-static struct user *find_user(const struct model *m, const char *name, struct err *ret_err)
+struct user *apply_find_user(const struct model *m, const char *name, struct err *ret_err)
 {
 	struct user *u = user_find(m, name);
 
@@ -74,7 +75,7 @@ static int check_new_user(const struct model *m, const char *name, struct err *r
 
 int apply_user_set(struct model *m, const struct command *c, struct err *ret_err)
 {
-	struct user *old = c->only_new ? NULL : find_user(m, c->name, ret_err);
+	struct user *old = c->only_new ? NULL : apply_find_user(m, c->name, ret_err);
 	struct user u = old ? *old : (struct user){ .grant.role = USER_VIEWER };
 	int rc = c->only_new ? check_new_user(m, c->name, ret_err) : old ? 0 : -ENOENT;
 
@@ -91,7 +92,7 @@ int apply_user_set(struct model *m, const struct command *c, struct err *ret_err
 
 int apply_user_delete(struct model *m, const struct command *c, struct err *ret_err)
 {
-	struct user *u = find_user(m, c->name, ret_err);
+	struct user *u = apply_find_user(m, c->name, ret_err);
 
 	if (!u)
 		return -ENOENT;
@@ -99,7 +100,51 @@ int apply_user_delete(struct model *m, const struct command *c, struct err *ret_
 	for (size_t i = m->tokens.n; i-- > 0;)
 		if (!strcmp(m->tokens.v[i].user, c->name))
 			vec_remove(&m->tokens, i);
+	sessions_end(m, c->name, NULL);
 	event_add(m, m->cluster, NOTICE(USER_DELETED, c->name));
+	return 0;
+}
+
+/* An old password that was checked before another change proves nothing after it. */
+static struct user *find_unchanged(const struct model *m, const struct command *c,
+				   struct err *ret_err)
+{
+	struct user *u = apply_find_user(m, c->name, ret_err);
+
+	if (!u || u->login_revision == c->epoch)
+		return u;
+	err_set(ret_err, -EBUSY, "the login of %s was changed meanwhile; try again", u->name);
+	return NULL;
+}
+
+int apply_user_password(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct user *u = find_unchanged(m, c, ret_err);
+	enum event_kind kind = c->text[0] ? EVENT_USER_PASSWORD_SET : EVENT_USER_PASSWORD_REMOVED;
+
+	if (!u)
+		return ret_err->code;
+	if (STRCPY(u->password, c->ok ? "" : c->text) < 0)
+		return err_set(ret_err, -EINVAL, "the password's hash is too long");
+	u->uses_pam = c->ok;
+	u->login_revision = m->index;
+	sessions_end(m, u->name, NULL);
+	event_add(m, m->cluster, NOTICE_OF(c->ok ? EVENT_USER_USES_PAM : kind, u->name));
+	return 0;
+}
+
+int apply_user_totp(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct user *u = find_unchanged(m, c, ret_err);
+
+	if (!u)
+		return ret_err->code;
+	if (STRCPY(u->totp, c->text) < 0)
+		return err_set(ret_err, -EINVAL, "the TOTP secret is too long");
+	u->totp_step = 0;
+	u->login_revision = m->index;
+	event_add(m, m->cluster,
+		  NOTICE_OF(u->totp[0] ? EVENT_USER_TOTP_SET : EVENT_USER_TOTP_REMOVED, u->name));
 	return 0;
 }
 
@@ -136,7 +181,7 @@ static int check_new_token(const struct model *m, const struct user_token *t, st
 
 int apply_token_create(struct model *m, const struct command *c, struct err *ret_err)
 {
-	const struct user *u = find_user(m, c->from, ret_err);
+	const struct user *u = apply_find_user(m, c->from, ret_err);
 	struct user_token t = { .sum = c->secret_sum, .created_us = m->time_us };
 	int rc;
 
@@ -172,6 +217,7 @@ int apply_token_delete(struct model *m, const struct command *c, struct err *ret
 	if (!t)
 		return err_set(ret_err, -ENOENT, "%s/%s: no such token; see `domus token list`",
 			       c->from, c->name);
+	sessions_end(m, t->user, &t->sum);
 	vec_remove(&m->tokens, (size_t)(t - m->tokens.v));
 	event_add(m, m->cluster, NOTICE(TOKEN_DELETED, c->from, c->name));
 	return 0;

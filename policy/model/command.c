@@ -136,6 +136,8 @@ static const struct field command_rows[] = {
 	TEXT(119, command, actor.name, .since = 9),
 	ROW(120, U64, command, by_task, .since = 9),
 	ROW(121, ID, command, secret_sum, .since = 9),
+	ROW(122, ID, command, credential, .since = 9),
+	ROW(123, OPTION, command, web, .of = &web_record, .since = 9),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 
@@ -216,6 +218,9 @@ void command_free(struct command *c)
 	if (c->guest)
 		record_clear(&guest_record, c->guest);
 	mem_freep(&c->guest);
+	if (c->web)
+		record_clear(&web_record, c->web);
+	mem_freep(&c->web);
 	record_clear(&command_lists, c);
 	mem_freep(&c->policy);
 }

@@ -15,6 +15,7 @@
 #define TOKENS_PER_USER 32
 #define ALLOWED_MAX     64
 #define GROUPS_SIZE     256
+#define TOTP_LENGTH     32 /* 160 bits, as RFC 4226 recommends */
 
 /* A higher one includes the lower. The numbers are in every ledger. */
 enum user_role {
@@ -37,6 +38,13 @@ struct user {
 	char name[MODEL_NAME_MAX];
 	struct grant grant;
 	bool is_unix; /* the Unix account of this name is this user, on every node */
+
+	/* For logins to the web. Invariant: it has no @password while it @uses_pam. */
+	char password[128]; /* a hash as in crypt(5); "": none */
+	bool uses_pam;
+	char totp[TOTP_LENGTH + 1]; /* the secret, in base 32; "": none */
+	uint64_t totp_step;         /* of the last code that was used */
+	uint64_t login_revision;    /* index at which @password, @uses_pam or @totp was last set */
 };
 
 /* It goes with its user, and never gives more than that user has now. */

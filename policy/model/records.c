@@ -735,9 +735,11 @@ static const struct field model_rows[] = {
 	LIST(55, model, repositories, MODEL_REPOSITORIES_MAX, repository_record, .since = 9),
 	LIST(56, model, repository_tasks, MODEL_TASKS_MAX, repository_task_record, .since = 9),
 	ROW(158, NUMBERS, model, ring, .max = MODEL_MEMBERS_MAX, ALWAYS),
+	LIST(71, model, sessions, SESSIONS_MAX, session_record, .since = 9),
 	LIST(58, model, tasks, TASKS_OPEN_MAX, task_record, .since = 9),
 	LIST(212, model, templates, MODEL_TEMPLATES_MAX, template_record, .since = 8),
 	ROW(3, U64, model, term, ALWAYS),
+	LIST(72, model, tickets, TICKETS_MAX, ticket_record, .since = 9),
 	ROW(4, I64, model, time_us, ALWAYS),
 	ROW(50, U64, model, timing.index, .since = 9),
 	ENUM(51, model, timing.profile, PROFILE_MAX, profile_text, .since = 9),
@@ -759,5 +761,6 @@ static const struct field model_rows[] = {
 	ENUM(211, model, update.wish.reboots, REBOOTS_MAX, reboots_text, .since = 8),
 	MAP(160, volumes, volume_record, put_volume),
 	LIST(60, model, users, USERS_MAX, user_record, .since = 9),
+	ROW(70, OPTION, model, web, .of = &web_record, .since = 9),
 };
 const struct record_type model_record = RECORD(model, model_rows);

@@ -17,7 +17,12 @@ static const struct field user_rows[] = {
 	TEXT(1, user, grant.groups),
 	ENUM(2, user, grant.role, USER_ROLE_MAX, user_role_text, ALWAYS),
 	ROW(3, BOOL, user, is_unix),
+	ROW(5, U64, user, login_revision),
 	TEXT(4, user, name, ALWAYS),
+	TEXT(6, user, password),
+	TEXT(7, user, totp),
+	ROW(8, U64, user, totp_step),
+	ROW(9, BOOL, user, uses_pam),
 };
 const struct record_type user_record = RECORD(user, user_rows);
 

@@ -50,6 +50,10 @@ static const char *const bookkeeping[COMMAND_KIND_MAX] = {
 	[CMD_TASK_END] = "of a task that has changed nothing",
 	[CMD_TASK_DISCARD] = "a step of a task",
 	[CMD_TASK_KEEP] = "a step of a task",
+	[CMD_SESSION_BEGIN] = "the audit log has it",
+	[CMD_SESSION_END] = "the audit log has it",
+	[CMD_TICKET_CREATE] = "the audit log has it",
+	[CMD_TICKET_USE] = "the audit log has it",
 };
 
 /* A walk seldom gets to these. That test looks at their event. */

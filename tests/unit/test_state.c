@@ -231,9 +231,19 @@ static void fill_users(struct model *m)
 	vec_push(&m->past_tasks, t);
 	vec_push(&t.volumes, (struct leftover){ "p", "disk", 1, LEFTOVER_PLANNED });
 	vec_push(&m->tasks, t);
-	vec_push(&m->users, (struct user){ "ann", { USER_USER, "shop" }, true });
+	vec_push(&m->users, (struct user){ "ann", { USER_USER, "shop" }, true, "$y$", true, "AB", 1, 2 });
 	vec_push(&m->tokens, (struct user_token){ "ann", "ci", { { 1 } }, { USER_USER, "shop" }, 1, 2 });
 	vec_push(&m->allowed, (struct allowed){ "/bin/true" });
+}
+
+static void fill_web(struct model *m)
+{
+	struct key_pair pair = { "certificate", "key", "AB:CD", 1 };
+
+	m->web = mem_dup(&(struct web_settings){ true, 8443, "vm.example", "10.0.0.9", &pair, &pair, 1 }, sizeof(struct web_settings));
+	record_own(&web_record, m->web);
+	vec_push(&m->sessions, (struct web_session){ { { 1 } }, "ann", { { 2 } }, 1, true });
+	vec_push(&m->tickets, (struct console_ticket){ { { 1 } }, { { 2 } }, "ann", "web1", { { 3 } }, "vnc", 1 });
 }
 
 static struct model *filled(void)
@@ -265,6 +275,7 @@ static struct model *filled(void)
 	fill_operation(m);
 	fill_backups(m);
 	fill_users(m);
+	fill_web(m);
 	return m;
 }
 

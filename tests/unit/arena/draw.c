@@ -119,6 +119,8 @@ static void draw_field(struct draw *d, const struct field *f, struct command *c)
 		*(int *)member = (int)below(d, f->max);
 	else if (f->type == FIELD_ID && !strcmp(f->key, "secret_sum"))
 		((struct id *)member)->b[0] = 1;
+	else if (f->type == FIELD_ID && !strcmp(f->key, "credential"))
+		((struct id *)member)->b[0] = (uint8_t)below(d, 2);
 	else if (f->type == FIELD_ID && n)
 		*(struct id *)member = n->incarnation;
 }
@@ -145,6 +147,17 @@ static struct guest *draw_definition(struct draw *d, const char *name)
 	return g;
 }
 
+static struct web_settings *draw_web(struct draw *d)
+{
+	struct key_pair pair = { "certificate", "key", "AB:CD", 1 };
+	struct web_settings w = { .port = 8443,
+				  .authority = &pair,
+				  .own = below(d, 2) ? &pair : NULL };
+
+	record_own(&web_record, &w);
+	return mem_dup(&w, sizeof(w));
+}
+
 static void draw_owned(struct draw *d, struct command *c)
 {
 	struct fact fact = { .name = "rack", .type = FACT_INTEGER, .number = (int64_t)below(d, 2) };
@@ -155,6 +168,8 @@ static void draw_owned(struct draw *d, struct command *c)
 		vec_push(&c->facts, fact);
 	if (command_names(c->kind, "policy"))
 		c->policy = mem_strdup(policies[below(d, ARRAY_SIZE(policies))]);
+	if (command_names(c->kind, "web") && below(d, 8))
+		c->web = draw_web(d);
 	if (command_names(c->kind, "guest"))
 		c->guest = draw_definition(d, c->name);
 	if (c->guest && c->kind == CMD_GUEST_CHANGE)
