@@ -16,6 +16,9 @@ You may see these programs in a process list. Do not run them by hand: their arg
 *domus-spool*
 	Does all I/O on uploads. See *domus-users*(7).
 
+*domus-certify*
+	Issues and checks the certificates for HTTPS. See *domus-web*(7).
+
 *domus-dm*
 	Maps and unmaps the volumes of a volume group. See *domus-storage*(7).
 
@@ -33,6 +36,9 @@ You may see these programs in a process list. Do not run them by hand: their arg
 
 *domus-launch*
 	Starts a guest's QEMU, with a user and a cgroup of its own. The Debian package confines both by the AppArmor profile _/etc/apparmor.d/usr.sbin.domus-launch_. See *domus-hypervisor*(7).
+
+*domus-login*
+	Checks one password and its TOTP code, or hashes a new password. See *domus-web*(7).
 
 *domus-luns*
 	Asks an iSCSI server for its disks.

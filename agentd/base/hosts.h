@@ -16,5 +16,7 @@ struct hosts {
 
 /* Whether @text is an IPv4 or IPv6 address, without a prefix length or a zone. */
 bool hosts_is_address(const char *text);
+/* Whether a certificate can have @text as a host's name; its first label may be "*". */
+bool hosts_is_name(const char *text);
 
 #endif
