@@ -18,6 +18,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
+#include <unistd.h>
 
 const struct cli_noun cli_nouns[] = {
 	{ "status", "show the state of the cluster", cli_status_verbs },
@@ -53,6 +54,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "user", "manage users and their roles", cli_user_verbs },
 	{ "token", "manage credentials for programs", cli_token_verbs },
 	{ "allow", "manage the URLs and programs that others than root may name", cli_allow_verbs },
+	{ "web", "manage access by HTTPS", cli_web_verbs },
 	{ "why", "explain the state and placement of a guest or node", cli_why_verbs },
 	{ "request", "look up the outcome of a request", cli_request_verbs },
 	{ "resource", "internal commands for Pacemaker's resource agents", cli_resource_verbs },
@@ -296,6 +298,14 @@ bool cli_read_line(struct cli *cli, char *ret, size_t size)
 		return false;
 	ret[strcspn(ret, "\r\n")] = '\0';
 	return true;
+}
+
+void cli_ask_secret(struct cli *cli, const char *prompt, char *ret, size_t size)
+{
+	if (cli->io->ask_secret)
+		cli->io->ask_secret(cli->io, prompt, ret, size);
+	else
+		mem_strcpy(ret, size, getpass(prompt) ?: "");
 }
 
 bool cli_agrees(struct cli *cli, const char *question)

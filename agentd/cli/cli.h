@@ -199,7 +199,7 @@ extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_v
 	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[], cli_backup_verbs[], cli_repository_verbs[],
 	cli_events_verbs[], cli_why_verbs[], cli_request_verbs[], cli_ledger_verbs[], cli_check_verbs[],
 	cli_plan_verbs[], cli_export_verbs[], cli_arm_verbs[], cli_disarm_verbs[], cli_policy_verbs[], cli_capacity_verbs[];
-extern const struct cli_verb cli_user_verbs[], cli_token_verbs[], cli_allow_verbs[], cli_audit_verbs[];
+extern const struct cli_verb cli_user_verbs[], cli_token_verbs[], cli_allow_verbs[], cli_audit_verbs[], cli_web_verbs[];
 extern const struct cli_noun cli_nouns[];	/* ends with a NULL name */
 
 int cli_main(int argc, char **argv, const struct cli_io *io);
@@ -266,6 +266,8 @@ void cli_warn_old(struct cli *cli, const struct reply *r);
 void cli_watch_current(struct cli *cli, const struct reply *r);
 /* Reads a line; false at the end of the input. The line's end is cut off. */
 bool cli_read_line(struct cli *cli, char *ret, size_t size);
+/* Asks the terminal for a line, without echo. @ret stays as it is if the line is too long. */
+void cli_ask_secret(struct cli *cli, const char *prompt, char *ret, size_t size);
 
 /* Asks "@question [y/N] " on a terminal. True without one, and with --yes. */
 bool cli_agrees(struct cli *cli, const char *question);

@@ -176,6 +176,13 @@ Options may appear anywhere after _COMMAND_.
 	Create, change or delete a user. _ROLE_ is viewer (the default), user, operator or admin. *groups=* limits a viewer or a user to those guests, and *groups=all* ends the limit.
 	With *unix=true* the Unix account of that name is this user, on every node.
 
+*user password* [_USER_ [*pam*|*none*]] [*--password-file* _FILE_]
+	Set your own or _USER_'s password for the web, leave it to PAM, or remove it. The user's sessions end. Anyone but an admin must give the present password first.
+	Both come from the terminal, or from one line each of _FILE_, which may be *-*.
+
+*user totp* [_USER_ [*none*]] [*--password-file* _FILE_]
+	Print a new secret for an authenticator app, whose code each password login then needs; or remove it. Anyone but an admin must give the password.
+
 *guest group* _GUEST_ _GROUP_|*none*
 	Put a guest into a group, or take it out.
 
@@ -187,6 +194,29 @@ Options may appear anywhere after _COMMAND_.
 
 *audit* [*--since* _TIME_] [*--until* _TIME_] [*--user* _NAME_] [*--guest* _GUEST_] [*--node* _NODE_] [*--refused*]
 	Show the audit log of all nodes, newest last: the last 50 records, or all since _TIME_, which is written as for *events*. *--refused* shows only requests that did not succeed.
+
+# WEB
+
+*domus-web*(7) explains certificates, logins and their limits. Only root runs *web on*, *off*, *login* and *certificate*.
+
+*web on* [*port=*_PORT_] [*names=*_NAME_,...] [*proxies=*_ADDRESS_,...] [*authority=new*] [*--no-wait*]
+	Serve HTTPS on all nodes, and print the address, the certificate's fingerprint and a login link. It waits up to 3 s for the nodes to listen.
+	A setting that you omit stays as it was, and *none* empties a list. The first port is 8443.
+
+*web off*
+	Close the port on all nodes, and end all sessions. Settings and certificates stay.
+
+*web status*
+	Show the settings and the certificate, and on which nodes the port answers at their corosync addresses.
+
+*web login* [_USER_]
+	Print a link that logs in once, within 15 minutes. By default it is for an admin; if there is none, the user *admin* is created.
+
+*web certificate* _CERT_ _KEY_, *web certificate none*
+	Install your own certificate for all nodes from PEM files, or remove it.
+
+*web authority*
+	Print the certificate of the cluster's authority, in PEM.
 
 # SITE DIRECTORY
 

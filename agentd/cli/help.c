@@ -53,7 +53,7 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_OS] = { "--os", "NAME", "the operating system, such as debian12 or win11; default: detected" },
 	[OPT_ANSWERS] = { "--answers", "FILE", "your own preseed, kickstart, AutoYaST, autounattend or cloud-init file" },
 	[OPT_USER] = { "--user", "NAME", "of a new guest: the first user, who may use sudo (default: domus); of events and audit: only those that this user caused" },
-	[OPT_PASSWORD_FILE] = { "--password-file", "FILE", "that user's password, or its hash" },
+	[OPT_PASSWORD_FILE] = { "--password-file", "FILE", "the user's password; for a guest also its hash" },
 	[OPT_SSH_KEY] = { "--ssh-key", "FILE", "that user's public keys" },
 	[OPT_HOSTNAME] = { "--hostname", "NAME", "default: the guest's name" },
 	[OPT_NETWORK_CONFIG] = { "--network-config", "FILE", "cloud-init's network settings; default: DHCP" },
@@ -148,14 +148,14 @@ void cli_help(FILE *f)
 		{ "", "task, request", "follow and cancel long operations" },
 		{ "", "check, why, audit", "diagnose, and see who did what" },
 		{ "", "alert", "send mail or webhooks on trouble" },
-		{ "Access", "user, token, allow", "give roles to people and programs" },
+		{ "Access", "user, token, allow, web", "give out roles, and serve HTTPS" },
 		{ "Automation", "apply, diff, export", "keep the desired state in files" },
 		{ "", "import, resource", "move from Pacemaker, or work with it" },
 	};
 
 	fputs("usage: domus [--host [USER@]NODE] COMMAND [SUBCOMMAND] [ARGUMENTS] [--json]\n\n", f);
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
-		fprintf(f, "%-14s%-22s%s\n", rows[i][0], rows[i][1], rows[i][2]);
+		fprintf(f, "%-14s%-25s%s\n", rows[i][0], rows[i][1], rows[i][2]);
 	fputs("\ndomus COMMAND --help      its subcommands and options\n"
 	      "domus help all            all subcommands; man 8 domus has the details\n"
 	      "domus help qm|virsh|xl    Proxmox's, libvirt's or Xen's commands, and ours\n", f);

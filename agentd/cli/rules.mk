@@ -16,3 +16,4 @@ domus.may := base policy hypervisor spec proto outline client cli
 domus.install := bin
 MANUALS += agentd/cli/domus.8.scd agentd/cli/install/install.7.scd agentd/cli/site/site.5.scd agentd/cli/template/template.7.scd
 MANUALS += agentd/cli/cluster/cluster.7.scd agentd/cli/task/task.7.scd agentd/cli/user/users.7.scd
+MANUALS += agentd/cli/user/web.7.scd

@@ -60,13 +60,25 @@ static int answered(void *ctx, uint64_t ticket, struct err *ret_err)
 	return engine_answered(api->engine, ticket, ret_err);
 }
 
+int64_t api_clock_us(const struct api *api)
+{
+	struct engine_status s;
+
+	engine_status(api->engine, &s);
+	return s.clock_us;
+}
+
 int api_authenticate(struct api *api, struct peer *peer, struct err *ret_err)
 {
-	struct engine_status s = { 0 };
+	int64_t now_us = id_is_none(&peer->token_sum) ? 0 : api_clock_us(api);
 
-	if (!id_is_none(&peer->token_sum))
-		engine_status(api->engine, &s);
-	return rights_identify(engine_model(api->engine), s.clock_us, peer, ret_err);
+	return rights_identify(engine_model(api->engine), &api->local_sessions, now_us, peer, ret_err);
+}
+
+void api_refuse_credential(struct call *call, const char *text)
+{
+	call->is_unauthenticated = true;
+	call_fail(call, REPLY_DENIED, "%s", text);
 }
 
 /* Nothing that JSON would escape, so that no caller can make its audit record too long. */
@@ -108,7 +120,7 @@ static int permit(void *ctx, const struct call *call, struct err *ret_err)
 
 	if (rights_check(engine_model(api->engine), call, ret_err) < 0)
 		return ret_err->code;
-	if (needed == ROLE_READ || (!peer->token[0] && peer->host_role >= needed))
+	if (needed == ROLE_READ || peer->session == SESSION_LOCAL || (id_is_none(&peer->token_sum) && peer->host_role >= needed))
 		return 0;
 	engine_status(api->engine, &s);
 	return s.current ? 0 : err_set(ret_err, -EAGAIN, "%s", s.why_not);
@@ -168,6 +180,11 @@ void api_free(struct api *api)
 	api_ledger_gone(api, NULL);
 	api_consoles_gone(api, NULL);
 	api_uploads_close(api);
+	api_certificate_free(api);
+	attempts_free(&api->attempts);
+	vec_free(&api->local_sessions);
+	vec_free(&api->helper_runs);
+	vec_free(&api->audit.logins);
 	vec_free(&api->checking);
 	api_fence_gone(api);
 	api_visitors_free(api);
@@ -216,19 +233,21 @@ struct command api_command(struct api *api, const struct call *call, enum comman
 static void order_done(void *ctx, const struct err *err, uint64_t index)
 {
 	struct call *call = ctx;
-	struct jsonw *j;
 
 	call->abandon = NULL;
 	if (err->code) {
+		call->is_unauthenticated = err->code == -EACCES && method_role(call->request.method) == ROLE_NONE;
 		if (!api_answer_repeated(call_ctx(call), call) && !api_answer_changed(call_ctx(call), call, err))
 			call_fail_err(call, err);
 		return;
 	}
-	if (call->applied) {
-		call->applied(call, index);
-		return;
-	}
-	j = call_result(call);
+	(call->applied ?: api_answer_applied)(call, index);
+}
+
+void api_answer_applied(struct call *call, uint64_t index)
+{
+	struct jsonw *j = call_result(call);
+
 	jsonw_object(j);
 	jsonw_kv_u64(j, "index", index);
 	if (call->params.name[0])

@@ -8,6 +8,7 @@
 #include "cluster/side.h"
 #include "engine/engine.h"
 
+#include "json_helper.h"
 #include "ipc.h"
 
 typedef void api_reply_fn(void *ctx, struct ipc_client *client, const char *text, size_t len);
@@ -32,6 +33,7 @@ struct api_services {
 	const char *uploads, *spool;	/* the top of spool/spool.h, and the program domus-spool */
 	const char *web_user;		/* the account of domus-webd */
 	struct children children;
+	struct helpers helpers;
 	bool (*attach)(void *ctx, struct ipc_client *client, int fd);	/* as stream_attach, with the context of replies */
 };
 void api_connect_callers(struct api *api, const struct api_services *services);

@@ -14,6 +14,7 @@
 #define REFUSALS    120  /* that are recorded in that time */
 #define PARAMS_MAX  1024 /* bytes */
 #define ANSWER_MS   20000
+#define LOGINS_MAX  4096 /* that are remembered for REPEAT_US */
 
 /* Steps of something that has its own record. */
 static const bool is_step[METHOD_MAX] = {
@@ -21,6 +22,7 @@ static const bool is_step[METHOD_MAX] = {
 	[METHOD_LEDGER_EXPORT_PART] = true, [METHOD_LEDGER_IMPORT_PART] = true,
 	[METHOD_UPLOAD_LIST] = true,        [METHOD_UPLOAD_SHOW] = true,
 	[METHOD_COMMAND_RUN] = true,        [METHOD_WEB_WAIT] = true,
+	[METHOD_WEB_CONFIG] = true,
 };
 
 /* These come in bursts, and the number of keys would tell the length of a password. */
@@ -65,6 +67,10 @@ static json_t *params_of(const struct call *call)
 
 static struct line credential_of(const struct peer *peer)
 {
+	if (peer->session != SESSION_NONE)
+		return LINE("session", peer->token[0] ? " " : "", peer->token);
+	if (peer->is_web && id_is_none(&peer->token_sum))
+		return LINE("none");
 	if (!id_is_none(&peer->token_sum))
 		return LINE("token", peer->token[0] ? " " : "", peer->token);
 	return LINE(peer->role == ROLE_ROOT ? "root" : peer->role == ROLE_HOSTS ? "group" : "unix");
@@ -82,7 +88,7 @@ static json_t *record_of(const struct peer *peer, const char *method, json_t *pa
 				   reply_code_text(code), "params", params);
 	const struct line credential = credential_of(peer);
 	const char *const texts[][2] = {
-		{ "user", peer->user },
+		{ "user", peer->user[0] ? peer->user : peer->account },
 		{ "account", peer->account },
 		{ "credential", credential.text },
 		{ "from", peer->from },
@@ -144,34 +150,93 @@ static void add(struct api *api, json_t *record)
 	auditor_add(api->services.auditor, text ?: "");
 }
 
+/* It runs for each request of a user. False: this login is known. */
+static bool remember_login(struct api *api, const struct peer *peer)
+{
+	struct audit_login now = { .token_sum = peer->token_sum,
+				   .uid = peer->uid,
+				   .at = env_now(&api->env) };
+	struct audit_state *s = &api->audit;
+	const struct audit_login *old;
+
+	while (s->logins.n > LOGINS_MAX ||
+	       (s->logins.n && mono_diff_us(now.at, s->logins.v->at) >= REPEAT_US))
+		vec_remove(&s->logins, 0);
+	vec_each(old, &s->logins)
+		if (id_equal(&old->token_sum, &now.token_sum) && old->uid == now.uid &&
+		    !strcmp(old->from, peer->from))
+			return false;
+	STRCPY(now.from, peer->from);
+	vec_push(&s->logins, now);
+	return true;
+}
+
 static void audit_login(struct api *api, const struct peer *peer)
 {
 	json_auto_t *record = NULL;
 
 	if (peer->is_delegate || peer->task || peer->role == ROLE_NONE ||
-	    (peer->host_role && !peer->token[0]))
+	    (peer->host_role && id_is_none(&peer->token_sum)) || !remember_login(api, peer))
 		return;
 	record = record_of(peer, "login", json_object(), REPLY_OK);
-	if (!is_repeated(api, record))
-		add(api, record);
+	add(api, record);
+}
+
+/* Each wrong guess has its record, since the limit on attempts keeps them few. */
+static void audit_web_login(struct api *api, const struct call *call, enum reply_code code)
+{
+	json_auto_t *record = record_of(&call->peer, "login", json_object(), code);
+	const struct params *p = &call->params;
+	const char *token = call->peer.token;
+
+	json_object_set_new(record, "credential",
+			    json_string(p->link[0]     ? "link"
+					: p->secret[0] ? SAY("token", *token ? " " : "", token)
+						       : "password"));
+	if (code == REPLY_OK)
+		remember_login(api, &call->peer);
+	else if ((code != REPLY_DENIED && is_repeated(api, record)) ||
+		 !has_room_for_refusal(api, record))
+		return;
+	add(api, record);
+}
+
+/* Strangers can make domus-webd's own requests fail in any way, and as often as they like. */
+static bool counts_as_refusal(const struct call *call, enum reply_code code)
+{
+	enum method method = call->request.method;
+
+	return code == REPLY_DENIED || call->is_forbidden ||
+	       (code != REPLY_OK && method_role(method) == ROLE_NONE && !is_step[method]);
+}
+
+static const char *name_of(const struct call *call)
+{
+	enum method method = call->request.method;
+
+	return call->peer.role == ROLE_NONE && method_role(method) != ROLE_NONE
+		       ? "login"
+		       : method_text(method);
 }
 
 void api_audit_call(struct api *api, const struct call *call, enum reply_code code)
 {
 	enum method method = call->request.method;
-	bool is_refusal = code == REPLY_DENIED || call->is_forbidden;
+	bool is_refusal = counts_as_refusal(call, code);
 	json_auto_t *record = NULL;
 
 	if (!api->services.auditor || method == METHOD_INVALID)
 		return;
+	if (method == METHOD_WEB_LOGIN && call->peer.is_web) {
+		audit_web_login(api, call, code);
+		return;
+	}
 	audit_login(api, &call->peer);
 	if (!is_refusal &&
 	    (method_role(method) == ROLE_READ || is_step[method] || call->params.dry_run ||
 	     (method == METHOD_UPLOAD_WRITE && call->params.at)))
 		return;
-	record =
-		record_of(&call->peer, call->peer.role == ROLE_NONE ? "login" : method_text(method),
-			  params_of(call), code);
+	record = record_of(&call->peer, name_of(call), params_of(call), code);
 	if ((is_refusal || repeats[method]) && is_repeated(api, record))
 		return;
 	if (!is_refusal || has_room_for_refusal(api, record))

@@ -202,6 +202,7 @@ void api_alarms_json(struct api *api, struct jsonw *j)
 	api_copies_alarms(engine_model(api->engine), j);
 	api_update_alarms(engine_model(api->engine), j);
 	api_audit_alarms(api, j);
+	api_web_alarms(api, j);
 	pool_alarms(engine_model(api->engine), j);
 	api_sites_alarms(engine_model(api->engine), j);
 	jsonw_array_end(j);

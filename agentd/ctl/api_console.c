@@ -6,6 +6,7 @@
 
 #include "base/mem.h"
 
+#include <poll.h>
 #include <stdio.h>
 #include <sys/socket.h>
 #include <sys/un.h>
@@ -31,49 +32,83 @@ void api_consoles_gone(struct api *api, const struct ipc_client *client)
 	}
 }
 
+bool api_may_use_console(struct api *api, struct peer *peer, const char *guest)
+{
+	struct err err;
+
+	return api_authenticate(api, peer, &err) == 0 && peer->role >= ROLE_USE &&
+	       rights_see_guest(peer, model_guest(engine_model(api->engine), guest));
+}
+
 void api_consoles_check(void *ctx)
 {
 	struct api *api = ctx;
 
-	for (size_t i = api->consoles.n; i-- > 0;) {
-		struct console *c = &api->consoles.v[i];
-		struct err err;
-
-		if (api_authenticate(api, &c->peer, &err) < 0 || c->peer.role < ROLE_USE ||
-		    !rights_see_guest(&c->peer, model_guest(engine_model(api->engine), c->guest)))
+	for (size_t i = api->consoles.n; i-- > 0;)
+		if (!api_may_use_console(api, &api->consoles.v[i].peer, api->consoles.v[i].guest))
 			cut(api, i);
-	}
 	if (api->consoles.n)
 		env_timer(&api->env, &api->consoles_look, LOOK_US, api_consoles_check, api);
 }
 
-static bool address_of(const struct domain_info *info, const char *what, struct sockaddr_un *ret)
+bool api_is_console(const char *kind)
 {
-	static const char *const ports[] = { "serial0", "serial1", "serial2", "serial3" };
+	static const char *const kinds[] = { "vnc", "serial0", "serial1", "serial2", "serial3" };
 
-	*ret = (struct sockaddr_un){ .sun_family = AF_UNIX };
-	if (!strcmp(what, "vnc"))
-		return info->vnc[0] && STRCPY(ret->sun_path, info->vnc) == 0;
-	for (size_t i = 0; i < ARRAY_SIZE(ports); i++)
-		if (!strcmp(what, ports[i]))
-			return snprintf(ret->sun_path, sizeof(ret->sun_path), "%s%s", info->serial,
-					i ? what + strlen("serial") : "") <
-			       (int)sizeof(ret->sun_path);
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++)
+		if (!strcmp(kind, kinds[i]))
+			return true;
 	return false;
 }
 
+static bool address_of(const struct domain_info *info, const char *kind, struct sockaddr_un *ret)
+{
+	*ret = (struct sockaddr_un){ .sun_family = AF_UNIX };
+	if (!strcmp(kind, "vnc"))
+		return info->vnc[0] && STRCPY(ret->sun_path, info->vnc) == 0;
+	return api_is_console(kind) && info->serial[0] &&
+	       snprintf(ret->sun_path, sizeof(ret->sun_path), "%s%s", info->serial,
+			strcmp(kind, "serial0") != 0 ? kind + strlen("serial") : "") <
+		       (int)sizeof(ret->sun_path);
+}
+
+static bool is_hung_up(int fd)
+{
+	return poll(&(struct pollfd){ .fd = fd }, 1, 0) == 1;
+}
+
+/* A second caller of a serial port would be connected, and hear nothing. */
+static int check_free(const struct api *api, const char *guest, const char *kind,
+		      struct err *ret_err)
+{
+	const struct console *c;
+
+	if (!strcmp(kind, "vnc"))
+		return 0;
+	vec_each(c, &api->consoles)
+		if (!strcmp(c->guest, guest) && !strcmp(c->kind, kind) && !is_hung_up(c->fd))
+			return err_set(ret_err, -EBUSY, "%s of %s is in use by %s", kind, guest,
+				       c->peer.user);
+	return 0;
+}
+
 /* A connection has one console at a time. */
-static int open_for(struct api *api, struct call *call, const struct domain_info *info,
-		    struct err *ret_err)
+int api_console_open(struct api *api, struct call *call, struct err *ret_err)
 {
 	struct console c = { .client = call->client, .peer = call->peer };
 	struct sockaddr_un address;
+	struct domain_info info;
 	int rc = 0;
 
-	if (!address_of(info, call->params.kind, &address))
+	if (engine_domain(api->engine, call->params.name, &info) < 0)
+		return err_set(ret_err, -EINVAL, "%s does not run on this node now",
+			       call->params.name);
+	if (!address_of(&info, call->params.kind, &address))
 		return err_set(ret_err, -EINVAL, "%s has no %s", call->params.name,
 			       call->params.kind);
 	api_consoles_gone(api, call->client);
+	if (check_free(api, call->params.name, call->params.kind, ret_err) < 0)
+		return -EBUSY;
 	c.fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (connect(c.fd, (struct sockaddr *)&address, sizeof(address)) < 0)
 		rc = err_set(ret_err, -EINVAL, "%s of %s: %s", call->params.kind, call->params.name,
@@ -86,6 +121,7 @@ static int open_for(struct api *api, struct call *call, const struct domain_info
 		return rc;
 	}
 	STRCPY(c.guest, call->params.name);
+	STRCPY(c.kind, call->params.kind);
 	vec_push(&api->consoles, c);
 	api_consoles_check(api);
 	return 0;
@@ -109,7 +145,7 @@ void api_guest_console(void *ctx, struct call *call)
 	else if (here && !info.serial[0])
 		err_set(&err, -EINVAL, "%s has no serial console", g->name);
 	else if (here && call->params.kind[0])
-		open_for(api, call, &info, &err);
+		api_console_open(api, call, &err);
 	if (err.code) {
 		call_fail_err(call, &err);
 		return;

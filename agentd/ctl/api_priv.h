@@ -4,7 +4,9 @@
 #define DOMUS_CTL_API_PRIV_H
 
 #include "api.h"
+#include "attempts.h"
 #include "dispatch.h"
+#include "local_sessions.h"
 #include "meter.h"
 #include "policy/command.h"
 
@@ -19,7 +21,7 @@ struct transfer {
 struct console {
 	const struct ipc_client *client;
 	struct peer peer;
-	char guest[MODEL_NAME_MAX];
+	char guest[MODEL_NAME_MAX], kind[8];
 	int fd;
 };
 
@@ -35,7 +37,14 @@ struct uploads {
 };
 
 /* api_audit.c */
+struct audit_login {
+	struct id token_sum;
+	unsigned int uid;
+	char from[64];
+	struct mono at;
+};
 struct audit_state {
+	VEC(struct audit_login) logins;		/* the newest last */
 	struct audit_recent {
 		struct id sum;
 		struct mono at;
@@ -44,6 +53,15 @@ struct audit_state {
 	struct mono refusals_since;
 	uint32_t refusals, skipped;
 	int64_t last_us;
+};
+
+/* api_web_config.c */
+struct node_certificate {
+	struct json_helper helper;
+	struct json_t *answer;			/* the last good one of domus-certify; NULL: none yet */
+	struct id answer_sum, wishes;		/* @wishes: the sum of what it was last asked for */
+	struct mono next_look;
+	struct err problem;
 };
 
 struct api {
@@ -65,6 +83,10 @@ struct api {
 	struct env_timer *consoles_look;
 	struct uploads uploads;
 	struct audit_state audit;
+	VEC(struct helper_run *) helper_runs;	/* api_helper.c's: under way */
+	struct node_certificate certificate;
+	struct attempts attempts;
+	local_sessions local_sessions;
 	struct mono note_listing_at;		/* api_catalog.c's */
 };
 
@@ -75,12 +97,21 @@ void api_ledger_gone(struct api *api, const struct ipc_client *client);
 
 /* As rights_identify, now. */
 int api_authenticate(struct api *api, struct peer *peer, struct err *ret_err);
+/* Answers that the caller is not who it claims to be. */
+void api_refuse_credential(struct call *call, const char *text);
+/* By which credentials expire. */
+int64_t api_clock_us(const struct api *api);
 /* api_audit.c: records a call that has ended with @code, if it is worth it. */
 void api_audit_call(struct api *api, const struct call *call, enum reply_code code);
 void api_audit_alarms(const struct api *api, struct jsonw *j);
 /* Of a client that has gone; NULL: of all. check cuts those consoles whose callers have lost their right. */
 void api_consoles_gone(struct api *api, const struct ipc_client *client);
 void api_consoles_check(void *api);
+/* Attaches the console params.kind of the guest params.name to the reply. -EINVAL, or -EBUSY if someone has that port. */
+int api_console_open(struct api *api, struct call *call, struct err *ret_err);
+bool api_is_console(const char *kind);
+/* Authenticates @peer anew. */
+bool api_may_use_console(struct api *api, struct peer *peer, const char *guest);
 /* api_upload.c. path: the file of the upload that the call names, which may not exist. */
 void api_uploads_open(struct api *api);
 void api_uploads_close(struct api *api);
@@ -113,6 +144,8 @@ bool api_order(struct api *api, struct call *call, struct command *c);
 void api_order_checked(struct api *api, struct call *call, struct command *c, const struct err *err);
 /* Proposes @c for nobody: its outcome is not awaited. Orders that follow are applied after it. */
 void api_propose(struct api *api, const struct command *c);
+/* The usual answer to an order. */
+void api_answer_applied(struct call *call, uint64_t index);
 /* Its outcome is not known in time: answers so. */
 void api_order_late(void *ctx, struct call *call);
 /* An order that names nothing but call's guest, its kind and what the caller has set in @c. */
@@ -220,6 +253,28 @@ void api_recovery_alarms(const struct model *m, struct jsonw *j);
 void api_backup_job_alarms(const struct model *m, struct jsonw *j);
 /* api_restore.c: adds to CMD_GUEST_RESTORE what is not its definition. */
 int api_restore_complete(const struct call *call, struct command *c, struct err *ret_err);
+
+/* api_user.c. The key with an array of @words, which are separated by commas; the key "groups", with null for none. */
+void api_words_json(struct jsonw *j, const char *key, const char *words);
+void api_groups_json(struct jsonw *j, const char *groups);
+/* Keeps a new secret in params.digest for the answer, and returns its sum. */
+struct id api_draw_secret(struct api *api, struct call *call, const char *prefix);
+
+/* api_helper.c. Takes @request over, and adds now_s. If the helper fails, so does the call; false: it has at once. */
+typedef void api_helper_fn(struct api *api, struct call *call, const struct json_t *answer);
+bool api_run_helper(struct api *api, struct call *call, const char *program, struct json_t *request, api_helper_fn *then);
+
+/*
+ * api_login.c. check: has domus-login check the @password of params.user, within the limits on attempts. It takes @more of the request
+ * over, and keeps the user's login_revision in params.version. @then calls accept, which gives NULL for a wrong password or code.
+ */
+void api_check_password(struct api *api, struct call *call, const char *password, struct json_t *more, api_helper_fn *then);
+const struct user *api_accept_password(struct api *api, const struct call *call, const struct json_t *answer);
+
+/* api_web.c, api_web_config.c. The pair borrows its texts from that answer of domus-certify. */
+struct key_pair api_key_pair(const struct json_t *answer);
+void api_web_alarms(const struct api *api, struct jsonw *j);
+void api_certificate_free(struct api *api);
 
 /* check_sites.c */
 void api_sites_alarms(const struct model *m, struct jsonw *j);

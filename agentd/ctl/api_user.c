@@ -12,33 +12,48 @@
 #define SECRET_BYTES 32
 #define USUAL_LIFE_S (UINT64_C(90) * 86400)
 
-static void groups_json(struct jsonw *j, const char *groups)
+void api_words_json(struct jsonw *j, const char *key, const char *words)
 {
-	_cleanup_(mem_freep) char *copy = mem_strdup(groups);
+	_cleanup_(mem_freep) char *copy = mem_strdup(words);
 
-	jsonw_key(j, "groups");
-	if (!*groups) {
-		jsonw_null(j);
-		return;
-	}
+	jsonw_key(j, key);
 	jsonw_array(j);
-	for (char *rest = copy; rest;)
+	for (char *rest = copy; rest && *rest;)
 		jsonw_str(j, strsep(&rest, ","));
 	jsonw_array_end(j);
 }
 
+void api_groups_json(struct jsonw *j, const char *groups)
+{
+	if (*groups)
+		api_words_json(j, "groups", groups);
+	else
+		jsonw_kv_str(j, "groups", NULL);
+}
+
+/* @u may be NULL. */
+static void login_json(struct jsonw *j, const struct user *u)
+{
+	jsonw_kv_str(j, "login",
+		     u && u->uses_pam      ? "pam"
+		     : u && u->password[0] ? "password"
+					   : NULL);
+	jsonw_kv_bool(j, "totp", u && u->totp[0]);
+}
+
 void api_whoami(void *ctx, struct call *call)
 {
+	const struct model *m = engine_model(((struct api *)ctx)->engine);
 	const struct peer *peer = &call->peer;
 	struct jsonw *j = call_result(call);
 
-	(void)ctx;
 	jsonw_object(j);
 	jsonw_kv_str(j, "account", peer->account);
-	groups_json(j, peer->groups);
+	api_groups_json(j, peer->groups);
 	jsonw_kv_str(j, "name", peer->user);
 	jsonw_kv_str(j, "role", role_text(peer->role));
 	jsonw_kv_str(j, "token", peer->token[0] ? peer->token : NULL);
+	login_json(j, rights_are_of(m, peer, peer->user) ? user_find(m, peer->user) : NULL);
 	jsonw_object_end(j);
 	call_answer(call);
 }
@@ -52,10 +67,11 @@ void api_user_list(void *ctx, struct call *call)
 	jsonw_array(j);
 	vec_each(u, &m->users) {
 		jsonw_object(j);
-		groups_json(j, u->grant.groups);
+		api_groups_json(j, u->grant.groups);
 		jsonw_kv_str(j, "name", u->name);
 		jsonw_kv_str(j, "role", user_role_text(u->grant.role));
 		jsonw_kv_bool(j, "unix", u->is_unix);
+		login_json(j, u);
 		jsonw_object_end(j);
 	}
 	jsonw_array_end(j);
@@ -108,19 +124,11 @@ void api_user_delete(void *ctx, struct call *call)
 	api_order(ctx, call, &c);
 }
 
-/* A member of the group domus is not the ledger's user of the same name, unless that says so. */
-static bool is_self(const struct model *m, const struct peer *peer, const char *user)
-{
-	const struct user *u = user_find(m, user);
-
-	return u && !strcmp(user, peer->user) && (peer->token[0] || u->is_unix);
-}
-
 static void token_json(struct jsonw *j, const struct user_token *t)
 {
 	jsonw_kv_i64(j, "created_us", t->created_us);
 	jsonw_kv_i64(j, "expires_us", t->expires_us);
-	groups_json(j, t->grant.groups);
+	api_groups_json(j, t->grant.groups);
 	jsonw_kv_str(j, "name", t->name);
 	jsonw_kv_str(j, "role", user_role_text(t->grant.role));
 	jsonw_kv_str(j, "user", t->user);
@@ -134,7 +142,7 @@ void api_token_list(void *ctx, struct call *call)
 
 	jsonw_array(j);
 	vec_each(t, &m->tokens) {
-		if (call->peer.role < ROLE_ADMIN && !is_self(m, &call->peer, t->user))
+		if (call->peer.role < ROLE_ADMIN && !rights_are_of(m, &call->peer, t->user))
 			continue;
 		jsonw_object(j);
 		token_json(j, t);
@@ -153,7 +161,7 @@ static bool take_owner(struct api *api, struct call *call, struct command *c)
 	if (!call->params.user[0])
 		STRCPY(call->params.user, peer->user);
 	STRCPY(c->from, call->params.user);
-	if (peer->role < ROLE_ADMIN && !is_self(engine_model(api->engine), peer, c->from))
+	if (peer->role < ROLE_ADMIN && !rights_are_of(engine_model(api->engine), peer, c->from))
 		call_fail(call, REPLY_DENIED,
 			  "permission denied: only an admin manages the tokens of others");
 	else if (peer->role < ROLE_ADMIN && peer->token[0] && !is_same)
@@ -183,20 +191,26 @@ static void answer_created(struct call *call, uint64_t index)
 	call_answer(call);
 }
 
+struct id api_draw_secret(struct api *api, struct call *call, const char *prefix)
+{
+	_cleanup_(buf_free) struct buf secret = { 0 };
+	unsigned char random[SECRET_BYTES];
+
+	env_random(&api->env, random, sizeof(random));
+	buf_str(&secret, prefix);
+	buf_hex(&secret, random, sizeof(random));
+	STRCPY(call->params.digest, secret.data);
+	return sum_of_text(secret.data);
+}
+
 void api_token_create(void *ctx, struct call *call)
 {
 	struct command c = api_command(ctx, call, CMD_TOKEN_CREATE);
-	_cleanup_(buf_free) struct buf secret = { 0 };
-	unsigned char random[SECRET_BYTES];
 	struct api *api = ctx;
 
 	if (!take_owner(api, call, &c) || !take_grant(call, &c))
 		return;
-	env_random(&api->env, random, sizeof(random));
-	buf_str(&secret, PROTO_TOKEN_PREFIX);
-	buf_hex(&secret, random, sizeof(random));
-	STRCPY(call->params.digest, secret.data);
-	c.secret_sum = sum_of_text(secret.data);
+	c.secret_sum = api_draw_secret(api, call, PROTO_TOKEN_PREFIX);
 	c.size = call->params.size ?: USUAL_LIFE_S;
 	call->applied = answer_created;
 	api_order(api, call, &c);

@@ -69,10 +69,11 @@ int ctl_new(const struct env *env, struct engine *engine, const struct ctl_servi
 	}
 	api_connect(ctl->api, services->side, services->repositories);
 	api_connect_records(ctl->api, services->recorder, services->inventory);
-	api_connect_callers(ctl->api, &(struct api_services){ services->runner, services->auditor,
-							      services->uploads, services->spool,
-							      services->web_user,
-							      services->children, on_attach });
+	api_connect_callers(ctl->api,
+			    &(struct api_services){ services->runner, services->auditor,
+						    services->uploads, services->spool,
+						    services->web_user, services->children,
+						    services->helpers, on_attach });
 	if (services->loop)
 		ctl->stream = stream_new(services->loop, service, &ops, ctl);
 	*ret_ctl = ctl;

@@ -8,6 +8,7 @@
 #include "base/err.h"
 #include "cluster/side.h"
 #include "engine/engine.h"
+#include "json_helper.h"
 
 struct ctl;
 
@@ -22,6 +23,7 @@ struct ctl_services {
 	struct loop *loop;		/* NULL: no stream socket */
 	const char *uploads, *spool, *web_user;
 	struct children children;
+	struct helpers helpers;
 };
 
 /*

@@ -226,7 +226,7 @@ static bool current_ready(void *ctx, struct call *call)
 		return false;
 	call->ready = NULL;
 	env_cancel(&call->dispatch->env, &call->deadline);
-	call->method->handle(ctx, call);
+	call->when_current(ctx, call);
 	return true;
 }
 
@@ -241,14 +241,16 @@ static void current_late(void *ctx, struct call *call)
 			  (int)(call_ring_wait_ms(call, PROTO_CURRENT_MS) / 1000));
 }
 
-static void handle_when_current(struct dispatch *d, struct call *call)
+void call_when_current(struct call *call, void (*then)(void *ctx, struct call *call))
 {
+	struct dispatch *d = call->dispatch;
 	struct err err;
 
 	if (d->ops->ask(d->ctx, &call->ticket, &err) < 0) {
 		call_fail(call, REPLY_NOT_QUORATE, "not current: %s", err.text);
 		return;
 	}
+	call->when_current = then;
 	call->ready = current_ready;
 	call_wait(call, call_ring_wait_ms(call, PROTO_CURRENT_MS), current_late);
 }
@@ -313,7 +315,7 @@ void dispatch_request(struct dispatch *d, struct ipc_client *client, const struc
 	}
 	vec_push(&d->calls, call);
 	if (current)
-		handle_when_current(d, call);
+		call_when_current(call, call->method->handle);
 	else if (!d->ops->answer_first || !d->ops->answer_first(d->ctx, call))
 		call->method->handle(d->ctx, call);
 }

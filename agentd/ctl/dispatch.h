@@ -28,6 +28,7 @@ struct call {
 	struct peer peer;
 	const struct dispatch_method *method;
 	uint64_t ticket;		/* private: of who wants a current answer */
+	void (*when_current)(void *ctx, struct call *call);	/* likewise */
 	struct params params;
 	bool is_decoded;		/* @method and @params are valid */
 	bool is_forbidden;		/* ops->permit has refused it */
@@ -101,6 +102,8 @@ void call_fail(struct call *call, enum reply_code code, const char *fmt, ...)
 void call_fail_err(struct call *call, const struct err *err);
 /* What its handler was called with, for what comes back with the call alone. */
 void *call_ctx(const struct call *call);
+/* Goes on when this node has all that anybody was told of as done; fails without a majority. */
+void call_when_current(struct call *call, void (*then)(void *ctx, struct call *call));
 /* Goes on later; @late is called unless it is answered within @ms. */
 void call_wait(struct call *call, int64_t ms, void (*late)(void *ctx, struct call *call));
 

@@ -46,6 +46,9 @@ struct params {
 	char nodes[1024], reboot[16];
 	bool only_domus, only_new;
 	char user[PARAMS_NAME_MAX], role[16], groups[256];
+	char names[1024], proxies[1024];
+	char link[128], secret[128], password[256], old_password[256], code[16];
+	bool pam, remove;
 	bool is_unix, refused, temporary;
 	char upload[PARAMS_NAME_MAX];
 	char idempotency_key[256], follower[PARAMS_NAME_MAX];

@@ -30,6 +30,8 @@ static const enum scope scopes[METHOD_MAX] = {
 	[METHOD_COMMAND_RUN] = SCOPE_FILTERED,   [METHOD_COMMAND_READ] = SCOPE_FILTERED,
 	[METHOD_WHOAMI] = SCOPE_FILTERED,        [METHOD_TOKEN_LIST] = SCOPE_FILTERED,
 	[METHOD_TOKEN_CREATE] = SCOPE_FILTERED,  [METHOD_TOKEN_DELETE] = SCOPE_FILTERED,
+	[METHOD_USER_PASSWORD] = SCOPE_FILTERED, [METHOD_USER_TOTP] = SCOPE_FILTERED,
+	[METHOD_WEB_LOGOUT] = SCOPE_FILTERED,    [METHOD_CONSOLE_TICKET] = SCOPE_GUEST,
 };
 
 static void take_grant(struct peer *peer, const struct grant *grant)
@@ -47,18 +49,17 @@ static void take_grant(struct peer *peer, const struct grant *grant)
 	STRCPY(peer->groups, grant->groups);
 }
 
-/* With a token the Unix account counts for nothing, also if it is root. */
-static int identify_token(const struct model *m, int64_t now_us, struct peer *peer,
-			  struct err *ret_err)
+static int identify_token(const struct model *m, const struct id *sum, int64_t now_us,
+			  struct peer *peer, struct err *ret_err)
 {
-	const struct user_token *t = token_with_sum(m, &peer->token_sum);
+	const struct user_token *t = token_with_sum(m, sum);
 	const struct user *u = t ? user_find(m, t->user) : NULL;
 	struct grant grant;
 
-	peer->role = ROLE_NONE;
 	if (!u)
 		return err_set(ret_err, -EACCES,
-			       "permission denied: this token is unknown or deleted");
+			       "permission denied: this token is unknown or deleted, or this "
+			       "session has ended");
 	STRCPY(peer->user, u->name);
 	STRCPY(peer->token, t->name);
 	if (t->expires_us <= now_us)
@@ -72,15 +73,40 @@ static int identify_token(const struct model *m, int64_t now_us, struct peer *pe
 	return 0;
 }
 
-int rights_identify(const struct model *m, int64_t now_us, struct peer *peer, struct err *ret_err)
+/* With a token or a session the Unix account counts for nothing, also if it is root. */
+static int identify_secret(const struct model *m, const local_sessions *local, int64_t now_us,
+			   struct peer *peer, struct err *ret_err)
+{
+	const struct web_session *in_ledger = session_with_sum(m, &peer->token_sum, now_us);
+	const struct web_session *s =
+		in_ledger ?: local_session_find(local, m, &peer->token_sum, now_us);
+	const struct user *u = s ? user_find(m, s->user) : NULL;
+
+	peer->role = ROLE_NONE;
+	if (!u)
+		return identify_token(m, &peer->token_sum, now_us, peer, ret_err);
+	peer->session = in_ledger ? SESSION_IN_LEDGER : SESSION_LOCAL;
+	peer->session_expires_us = s->expires_us;
+	if (!id_is_none(&s->token))
+		return identify_token(m, &s->token, now_us, peer, ret_err);
+	STRCPY(peer->user, u->name);
+	take_grant(peer, &u->grant);
+	if (!in_ledger)
+		peer->role = ROLE_READ;
+	return 0;
+}
+
+int rights_identify(const struct model *m, const local_sessions *local, int64_t now_us,
+		    struct peer *peer, struct err *ret_err)
 {
 	const struct user *u = peer->uid ? user_find(m, peer->account) : NULL;
 
 	STRCPY(peer->user, peer->account);
 	peer->role = peer->host_role;
 	peer->groups[0] = peer->token[0] = '\0';
+	peer->session = SESSION_NONE;
 	if (!id_is_none(&peer->token_sum))
-		return identify_token(m, now_us, peer, ret_err);
+		return identify_secret(m, local, now_us, peer, ret_err);
 	if (peer->is_web) {
 		peer->role = ROLE_NONE;
 		return err_set(ret_err, -EACCES, "permission denied: this request has no token");
@@ -104,6 +130,11 @@ int rights_check(const struct model *m, const struct call *call, struct err *ret
 	    !(method == METHOD_GUEST_RESTORE && p->dry_run))
 		return err_set(ret_err, -EACCES, "permission denied: a plan cannot request %s",
 			       method_text(method));
+	if (peer->session == SESSION_LOCAL && method_role(method) != ROLE_READ &&
+	    method != METHOD_WEB_LOGOUT)
+		return err_set(ret_err, -EACCES,
+			       "permission denied: this session began without a majority, so it "
+			       "can only read; log in again");
 	if (rights_are_limited(peer) && scopes[method] == SCOPE_CLOSED)
 		return err_set(ret_err, -EACCES,
 			       "permission denied: %s is limited to the guests of %s; see `domus "
@@ -118,6 +149,13 @@ int rights_check(const struct model *m, const struct call *call, struct err *ret
 		return err_set(ret_err, -EACCES,
 			       "permission denied: --force and --on need the role operator");
 	return 0;
+}
+
+bool rights_are_of(const struct model *m, const struct peer *peer, const char *user)
+{
+	const struct user *u = user_find(m, user);
+
+	return u && !strcmp(user, peer->user) && (!id_is_none(&peer->token_sum) || u->is_unix);
 }
 
 bool rights_are_limited(const struct peer *peer)

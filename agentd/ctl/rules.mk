@@ -11,3 +11,7 @@ ctl.units += api_lookup api_conditions
 ctl.units += rights meter pool_route
 ctl.units += definitions
 test_definitions.may := arena
+ctl.units += attempts api_web api_login api_ticket
+test_api_web.may := certify login
+test_api_login.may := certify login
+test_api_ticket.may := certify login

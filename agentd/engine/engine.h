@@ -194,6 +194,8 @@ void engine_note(struct engine *e, struct notice what, const char *who);
 /* For those who judge them: what corosync is set to, and what the machine is like. */
 void engine_settings(const struct engine *e, struct corosync_settings *ret);
 void engine_host(const struct engine *e, struct host_facts *ret);
+/* As order_ops.hosts, which asks corosync. Without a link to @peer it is the ring0_addr, which may be a name. */
+void engine_addresses(const struct engine *e, uint32_t node, uint32_t peer, struct hosts *ret);
 
 /* What runs on this node: the domain of a guest, or -ENOENT. For console paths and migration progress. */
 int engine_domain(const struct engine *e, const char *guest, struct domain_info *ret);

@@ -375,6 +375,12 @@ void engine_settings(const struct engine *e, struct corosync_settings *ret)
 		e->parts.order.ops->settings(e->parts.order.order, ret);
 }
 
+void engine_addresses(const struct engine *e, uint32_t node, uint32_t peer, struct hosts *ret)
+{
+	*ret = (struct hosts){ 0 };
+	e->parts.order.ops->hosts(e->parts.order.order, node, peer, ret);
+}
+
 void engine_host(const struct engine *e, struct host_facts *ret)
 {
 	*ret = (struct host_facts){ 0 };

@@ -15,6 +15,9 @@ struct request_conditions {
 	uint64_t revision;
 };
 
+/* A local one began on a node without a majority, and may only read there. */
+enum session_kind { SESSION_NONE, SESSION_IN_LEDGER, SESSION_LOCAL };
+
 struct peer {
 	/* By the kernel's word, and by the host's accounts. */
 	unsigned int uid, gid;
@@ -29,11 +32,13 @@ struct peer {
 	struct request_conditions conditions; /* for its request of that method */
 
 	/* What its requests say. */
-	struct id token_sum; /* none: it has no token */
+	struct id token_sum; /* of a token or a session; none: it has neither */
 	char sudo_user[64], from[64];
 
 	/* What follows from those, by the ledger, for one request. */
-	char user[64], token[64];
+	char user[64], token[64]; /* a session has the token that it was made from, if any */
+	enum session_kind session;
+	int64_t session_expires_us;
 	enum role role;
 	char groups
 		[256]; /* the only ones whose guests it may see, separated by commas; "": no limit */

@@ -10,6 +10,7 @@
 #include "engine/engine.h"
 #include "policy/command.h"
 #include "policy/notice.h"
+#include "policy/records.h"
 
 #include <string.h>
 
@@ -76,7 +77,8 @@ int engine_submit(struct engine *e, const struct command *c, engine_done_fn *don
 		return err_set(ret_err, e->refuse, "this node cannot reach the majority");
 	command_free(&e->submitted);
 	e->submitted = *c;
-	/* The command stays the caller's: what it owns is not kept. */
+	/* The command stays the caller's: of what it owns, only a copy of the web's part is kept. */
+	record_own(&command_record, &e->submitted);
 	e->submitted.guest = NULL;
 	e->submitted.policy = NULL;
 	memset(&e->submitted.params, 0, sizeof(e->submitted.params));
@@ -242,6 +244,13 @@ bool engine_ledger_details(const struct engine *e, struct ledger_details *ret)
 void engine_settings(const struct engine *e, struct corosync_settings *ret)
 {
 	*ret = e->settings;
+}
+
+void engine_addresses(const struct engine *e, uint32_t node, uint32_t peer, struct hosts *ret)
+{
+	(void)e, (void)peer;
+	*ret = (struct hosts){ .n = 1 };
+	STRCPY(ret->v[0], SAY("192.0.2.", NUM(node)));
 }
 
 void engine_host(const struct engine *e, struct host_facts *ret)

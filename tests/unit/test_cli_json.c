@@ -19,6 +19,7 @@ static const char *const answers[][2] = {
 	{ "guest.console", "{\"here\":true,\"vnc\":\"x.vnc\"}" },
 	{ "guest.screenshot", "{\"png\":\"89504e47\"}" },
 	{ "alert.list", "[{\"name\":\"x\",\"tested\":1}]" },
+	{ "web.show", "{\"authority\":{}}" },
 	{ "pool.list", "[{\"name\":\"x\"}]" },
 	{ "policy.history", "[{\"index\":1}]" },
 	{ "ledger.export.part", "{\"data\":\"7b7d\"}" },
@@ -58,6 +59,8 @@ static const char *const arguments[][2] = {
 	{ "task wait", "1" },
 	{ "task cancel", "1" },
 	{ "user set", "x role=user" },
+	{ "user password", "x --password-file x" },
+	{ "web certificate", "x x" },
 	{ "backup job", "set x guests=x daily=1 --to x" },
 };
 

@@ -6,7 +6,6 @@
 #include "base/mem.h"
 
 #include <string.h>
-#include <unistd.h>
 
 #define PASSPHRASE_MIN 12
 #define FILE_MAX       (64 << 10)
@@ -42,24 +41,16 @@ static int read_file(struct cli *cli, const char *path, char ret[static PASSPHRA
 	return rc;
 }
 
-static void ask_secret(struct cli *cli, const char *prompt, char ret[static PASSPHRASE_MAX])
-{
-	if (cli->io->ask_secret)
-		cli->io->ask_secret(cli->io, prompt, ret, PASSPHRASE_MAX);
-	else
-		mem_strcpy(ret, PASSPHRASE_MAX, getpass(prompt) ?: "");
-}
-
 static int ask(struct cli *cli, bool is_new, char ret[static PASSPHRASE_MAX])
 {
 	char again[PASSPHRASE_MAX] = "";
 
-	ask_secret(cli,
-		   is_new ? "New passphrase for the stored secrets (Enter for none): "
-			  : "Passphrase of the repository: ",
-		   ret);
+	cli_ask_secret(cli,
+		       is_new ? "New passphrase for the stored secrets (Enter for none): "
+			      : "Passphrase of the repository: ",
+		       ret, PASSPHRASE_MAX);
 	if (is_new && *ret)
-		ask_secret(cli, "Repeat it: ", again);
+		cli_ask_secret(cli, "Repeat it: ", again, sizeof(again));
 	if (is_new && strcmp(ret, again) != 0)
 		return cli_error(cli, EXIT_USAGE, "the two passphrases differ");
 	trim(ret);

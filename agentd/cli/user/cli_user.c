@@ -109,13 +109,16 @@ static void user_row(struct text_table *t, const json_t *user, int64_t now_us)
 	text_cell(t, cli_str(user, "role"));
 	text_cell(t, groups_of(user).text);
 	text_cell(t, cli_bool(user, "unix") ? "yes" : "no");
+	text_cell(t, cli_str(user, "login"));
+	text_cell(t, cli_bool(user, "totp") ? "yes" : "no");
 }
 
 static int run_user_list(struct cli *cli)
 {
-	return print_list(cli, METHOD_USER_LIST,
-			  (const char *const[]){ "USER", "ROLE", "GROUPS", "UNIX", NULL },
-			  user_row);
+	return print_list(
+		cli, METHOD_USER_LIST,
+		(const char *const[]){ "USER", "ROLE", "GROUPS", "UNIX", "LOGIN", "TOTP", NULL },
+		user_row);
 }
 
 static int run_whoami(struct cli *cli)
@@ -188,6 +191,10 @@ const struct cli_verb cli_user_verbs[] = {
 	  0 },
 	{ "set", "USER KEY=VALUE...", 2, 4, 0,
 	  "change its role, groups or unix; groups=all ends the limit", run_user_set, 0 },
+	{ "password", "[USER [pam|none]]", 0, 2, OPT(PASSWORD_FILE),
+	  "set a password for the web, leave it to PAM, or remove it", user_password, 0 },
+	{ "totp", "[USER [none]]", 0, 2, OPT(PASSWORD_FILE),
+	  "print a new secret for an authenticator app, or remove it", user_totp, 0 },
 	{ "delete", "USER", 1, 1, 0, "delete it, with its tokens", run_user_delete, 0 },
 	{ 0 }
 };
