@@ -16,8 +16,8 @@ COMMAND(CLUSTER_NAME, cluster_name, "cluster-name", 0, "name")
 /* guest: name, uuid, specification and resources; replaces those of a guest that is stopped */
 COMMAND(GUEST_DEFINE, guest_define, "guest-define", 0, "name guest sum ok only_new")
 COMMAND(GUEST_UNDEFINE, guest_undefine, "guest-undefine", 0, "name ok")
-/* node: a wish for the next start, 0: any; ok: even where a rule speaks against it */
-COMMAND(GUEST_WANT, guest_want, "guest-want", 0, "name desired stop_now node ok")
+/* node: a wish for the next start, 0: any; ok: even where a rule speaks against it; wipe, since level 9: a stop drops saved memory */
+COMMAND(GUEST_WANT, guest_want, "guest-want", 0, "name desired stop_now node ok wipe")
 COMMAND(GUEST_MIGRATE, guest_migrate, "guest-migrate", 0,
 	"name node ok with_disks plain mib_per_s streams")
 COMMAND(NODE_DRAIN, node_drain, "node-drain", 0, "node with_disks")

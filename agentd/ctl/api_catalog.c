@@ -31,6 +31,7 @@ static void note_listing(struct api *api, const struct call *call)
 		return;
 	api->note_listing_at = mono_add(env_now(&api->env), NOTE_US);
 	STRCPY(c.text, SAY("listed the backups in repository ", call->params.repository));
+	c.ok = true;
 	api_propose(api, &c);
 }
 
@@ -97,5 +98,7 @@ void api_backup_note(void *ctx, struct call *call)
 	STRCPY(c.text, call->params.path);
 	STRCPY(c.at, call->params.from);
 	STRCPY(c.detail, call->params.to);
+	c.damaged = call->params.refused;
+	c.ok = !c.damaged;
 	api_order(ctx, call, &c);
 }

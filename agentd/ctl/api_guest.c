@@ -41,7 +41,10 @@ static void order_want(struct api *api, struct call *call, enum desired desired)
 	c.desired = desired;
 	c.ok = call->params.force;
 	c.stop_now = desired == DESIRED_STOPPED && call->params.now;
-	if (wanted_node(api, call, &c.node))
+	c.wipe = call->params.full ? WIPE_DISCARD : c.wipe;
+	if (c.wipe && engine_model(api->engine)->level < 9)
+		call_fail(call, REPLY_REFUSED, "discard_memory needs a cluster whose agents are all of this version");
+	else if (wanted_node(api, call, &c.node))
 		api_order(api, call, &c);
 }
 

@@ -54,6 +54,7 @@ void api_task_submit(void *ctx, struct call *call)
 		call_fail_err(call, &err);
 		return;
 	}
+	c.name[0] = '\0';
 	c.node = api_own_node(api);
 	c.incarnation = runner_incarnation(api->services.runner);
 	STRCPY(c.detail, call->params.kind);

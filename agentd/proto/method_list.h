@@ -50,8 +50,10 @@ METHOD(TASK_LOG, task_log, "task.log", READ,
        TASK_ID, MAY_NUMBER(at, 0, INT32_MAX))
 METHOD(TASK_SUBMIT, task_submit, "task.submit", OPERATE,
        "runs command, which is {words:[text]} as for domus(8), as a task of that kind on the node "
-       "that is asked, with the caller's rights; index is its id. Only domus gives a follower",
-       NEEDS(NAME, kind), NEEDS_AS(OBJECT, "command", data), MAY(NAME, follower), KEY)
+       "that is asked, with the caller's rights; index is its id. Only domus gives a follower. It "
+       "is refused unless the guest `name` has that revision",
+       NEEDS(NAME, kind), NEEDS_AS(OBJECT, "command", data), MAY(NAME, follower), MAY(NAME, name),
+       MAY_NUMBER_AS("revision", if_revision, 1, INT64_MAX), KEY)
 METHOD(TASK_CANCEL, task_cancel, "task.cancel", OPERATE, "task.show tells when it has ended",
        TASK_ID, KEY)
 METHOD(TASK_CLAIM, task_claim, "task.claim", OPERATE,
@@ -355,8 +357,11 @@ METHOD(GUEST_UNDEFINE, guest_undefine, "guest.undefine", OPERATE, "only when it 
 METHOD(GUEST_START, guest_start, "guest.start", USE,
        "sets what is wanted; guest.show tells the rest; force: though rules speak against it",
        NEEDS(NAME, name), MAY_AS(NODE, "on", node), MAY(BOOL, force), AS_OF, IF_REVISION, KEY)
-METHOD(GUEST_STOP, guest_stop, "guest.stop", USE, "likewise; now: without asking the guest",
-       NEEDS(NAME, name), MAY(BOOL, now), MAY(BOOL, force), IF_REVISION, KEY)
+METHOD(GUEST_STOP, guest_stop, "guest.stop", USE,
+       "likewise; now: without asking the guest; discard_memory: a saved guest boots at its next "
+       "start",
+       NEEDS(NAME, name), MAY(BOOL, now), MAY_AS(BOOL, "discard_memory", full), MAY(BOOL, force),
+       IF_REVISION, KEY)
 METHOD(GUEST_PAUSE, guest_pause, "guest.pause", USE, "likewise", NEEDS(NAME, name),
        MAY(BOOL, force), IF_REVISION, KEY)
 METHOD(GUEST_RESUME, guest_resume, "guest.resume", USE, "likewise", NEEDS(NAME, name),
@@ -450,7 +455,7 @@ METHOD(BACKUP_NOTE, backup_note, "backup.note", ROOT,
        "records what such a client has done; deleted, left: the guest's newest backup that it has "
        "deleted, and the newest that is left",
        NEEDS_AS(TEXT, "text", path), MAY(NAME, name), MAY_AS(NAME, "deleted", from),
-       MAY_AS(NAME, "left", to))
+       MAY_AS(NAME, "left", to), MAY_AS(BOOL, "damaged", refused))
 METHOD(BACKUP_IMPORT, backup_import, "backup.import", OPERATE,
        "as image.import, of a backup's file and its backing files; a node that sees the repository "
        "reads them. Only root may name a file outside it",

@@ -101,6 +101,16 @@ int reply_exit_code(enum reply_code code)
 	return code >= 0 && code < REPLY_CODE_MAX ? exit_codes[code] : 1;
 }
 
+enum reply_code reply_code_of_exit(int exit_code)
+{
+	if (exit_code == reply_exit_code(REPLY_REFUSED))
+		return REPLY_REFUSED; /* several codes have this exit status */
+	for (enum reply_code code = 0; code < REPLY_CODE_MAX; code++)
+		if (reply_exit_code(code) == exit_code)
+			return code;
+	return REPLY_FAILED;
+}
+
 static const struct {
 	int err;
 	enum reply_code code;

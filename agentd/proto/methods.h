@@ -94,6 +94,7 @@ enum reply_code {
 TABLE_DECLARE(reply_code, enum reply_code);
 
 int reply_exit_code(enum reply_code code);		/* of the program `domus` */
+enum reply_code reply_code_of_exit(int exit_code);
 enum reply_code reply_code_of_errno(int err);		/* a negative errno, or 0 */
 
 /*

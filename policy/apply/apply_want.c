@@ -188,6 +188,8 @@ static int want_stopped(struct model *m, struct guest *g, const struct command *
 			struct err *ret_err)
 {
 	(void)ret_err;
+	if (c->wipe && g->saved && m->level >= 9)
+		memory_drop(m, g, apply_wanted(m, c, NOTICE(CAUSE_BOOT_REQUESTED)));
 	if (g->desired == DESIRED_STOPPED && (g->stop_now || !c->stop_now || is_down(g)))
 		return 0;
 	g->desired = DESIRED_STOPPED;

@@ -302,6 +302,7 @@ static void record(struct cli *cli, const struct backup_view *view, const json_t
 				 text_or_null(result, "newest_deleted"), "left",
 				 text_or_null(result, "newest_left"));
 
+	json_object_set_new(note, "damaged", json_boolean(cli_bool(result, "damaged")));
 	if (!view->current)
 		json_decref(note);
 	if ((!view->current || !cli_try(cli, METHOD_BACKUP_NOTE, note, &r)) && deleted)
