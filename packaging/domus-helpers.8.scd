@@ -13,6 +13,9 @@ You may see these programs in a process list. Do not run them by hand: their arg
 *domus-audit*
 	Does all I/O on the audit log. See *domus-users*(7).
 
+*domus-https*
+	Connects *domus --url* to a node. See *domus*(8).
+
 *domus-spool*
 	Does all I/O on uploads. See *domus-users*(7).
 

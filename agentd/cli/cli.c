@@ -10,6 +10,7 @@
 #include "several.h"
 #include "suggest.h"
 #include "cli/task/task.h"
+#include "cli/url/url.h"
 #include "text.h"
 #include "upload.h"
 #include "base/meant.h"
@@ -55,6 +56,8 @@ const struct cli_noun cli_nouns[] = {
 	{ "token", "manage credentials for programs", cli_token_verbs },
 	{ "allow", "manage the URLs and programs that others than root may name", cli_allow_verbs },
 	{ "web", "manage access by HTTPS", cli_web_verbs },
+	{ "login", "log in to a cluster from another machine", cli_login_verbs },
+	{ "logout", "forget a login", cli_logout_verbs },
 	{ "why", "explain the state and placement of a guest or node", cli_why_verbs },
 	{ "request", "look up the outcome of a request", cli_request_verbs },
 	{ "resource", "internal commands for Pacemaker's resource agents", cli_resource_verbs },
@@ -78,7 +81,7 @@ int cli_error(struct cli *cli, int exit_code, const char *fmt, ...)
 	va_list ap;
 
 	va_start(ap, fmt);
-	complain(cli, failure_code_of_exit(exit_code), fmt, ap);
+	complain(cli, reply_code_of_exit(exit_code), fmt, ap);
 	va_end(ap);
 	return exit_code;
 }
@@ -539,7 +542,7 @@ static int run_subcommand(struct cli *cli, const struct cli_noun *noun, int skip
 	cli->args += skip;
 	cli->n_args -= skip;
 	suggest_inner_alias(cli);
-	r = check_args(cli);
+	r = check_args(cli) ?: url_check(cli);
 	if (r == 0 && cli->io->is_outermost && (r = task_submit(cli)) != TASK_RUN_HERE)
 		return r;
 	if (r == 0 || r == TASK_RUN_HERE)
@@ -633,7 +636,7 @@ int cli_main(int argc, char **argv, const struct cli_io *io)
 		fprintf(io->out, "domus %s\n", DOMUS_VERSION);
 		return 0;
 	}
-	if (argc > 1 && strcmp(argv[1], "setup") == 0 && !io->worker)
+	if (argc > 1 && strcmp(argv[1], "setup") == 0 && !io->worker && !io->url)
 		return cli_setup_exec(&(struct cli){ .io = io }, argv + 1);
 	r = answer_foreign_verb(&cli, argc, argv) ?: cli_take_args(&cli, argc, argv);
 	args = cli.args;

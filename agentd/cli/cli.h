@@ -126,6 +126,7 @@ struct cli_io {
 	bool in_tty, out_tty;
 	const char *socket;		/* DOMUS_SOCKET, or NULL */
 	const char *ssh;		/* the command that reaches other nodes; NULL or "": none */
+	const char *url;		/* of the node that `connect` reaches over HTTPS, or NULL */
 	/* As client_connect. */
 	enum reply_code (*connect)(void *ctx, const char *suffix, struct client *ret,
 				   struct err *ret_err);

@@ -8,7 +8,7 @@ domus - manage a cluster of KVM and Xen guests
 
 # SYNOPSIS
 
-*domus* [*--host* [_USER_@]_NODE_] _COMMAND_ [_SUBCOMMAND_] [_ARGUMENTS_] [_OPTIONS_]
+*domus* [*--host* [_USER_@]_NODE_|*--url* _URL_] _COMMAND_ [_SUBCOMMAND_] [_ARGUMENTS_] [_OPTIONS_]
 
 # DESCRIPTION
 
@@ -66,6 +66,11 @@ Options may appear anywhere after _COMMAND_.
 *--host* [_USER_@]_NODE_
 	Run the whole command on that node, through *ssh*(1) or *DOMUS_SSH*. This option must precede _COMMAND_; the variable *DOMUS_HOST* does the same.
 	Files and ports refer to that node, but the file "-" is the caller's standard input. If ssh fails, the exit status is 255.
+
+*--url* https://_NODE_[:_PORT_]
+	Run the command here, and reach that node over HTTPS; the usual port is 8443. This option must precede _COMMAND_. Files and ports refer to this machine.
+	Token and certificate authority are those of *domus login*, unless *DOMUS_TOKEN* or *DOMUS_TOKEN_FILE*, and *DOMUS_CA_FILE*, are set. What needs root is refused.
+	*apply* and *guest define --import* run without a task, since they read this machine's files.
 
 *-h*, *--help*
 	Show a one-screen overview. *domus* _COMMAND_ *--help* lists the command's subcommands and options, and *domus* _COMMAND_ _SUBCOMMAND_ *--help* describes one subcommand.
@@ -217,6 +222,13 @@ Options may appear anywhere after _COMMAND_.
 
 *web authority*
 	Print the certificate of the cluster's authority, in PEM.
+
+*login* _URL_ [*--sha256* _SUM_]
+	Read a token from the terminal or the standard input, and store it in _~/.config/domus/logins.json_ with the cluster's certificate authority. Unless the system trusts the certificate, you confirm its fingerprint, or give it with *--sha256*.
+	On a machine that is no node, later commands go to this URL without *--url*.
+
+*logout* [_URL_]
+	Forget that login. The token stays valid.
 
 # SITE DIRECTORY
 

@@ -8,16 +8,6 @@
 
 #define MESSAGE_MAX 16384
 
-enum reply_code failure_code_of_exit(int exit_code)
-{
-	if (exit_code == reply_exit_code(REPLY_REFUSED))
-		return REPLY_REFUSED; /* several codes have this exit status */
-	for (enum reply_code code = 0; code < REPLY_CODE_MAX; code++)
-		if (reply_exit_code(code) == exit_code)
-			return code;
-	return REPLY_FAILED;
-}
-
 void failure_add(struct failure *f, enum reply_code code, const char *line)
 {
 	if (!f || code == REPLY_OK || f->message.len > MESSAGE_MAX)

@@ -15,9 +15,6 @@ struct failure {
 	struct buf message;   /* a line for each error; the owner frees it */
 };
 
-/* The code of an error that the command line finds itself. REPLY_OK for 0. */
-enum reply_code failure_code_of_exit(int exit_code);
-
 /* Keeps one line. Does nothing if @f is NULL or @code is REPLY_OK. */
 void failure_add(struct failure *f, enum reply_code code, const char *line);
 

@@ -84,7 +84,7 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_ZERO] = { "--zero", NULL, "overwrite it with zeros first" },
 	[OPT_DISCARD] = { "--discard", NULL, "discard (TRIM) its blocks first" },
 	[OPT_SNAPSHOT] = { "--snapshot", "NAME", "clone this snapshot" },
-	[OPT_SHA256] = { "--sha256", "SUM", "refuse the file if it has another checksum" },
+	[OPT_SHA256] = { "--sha256", "SUM", "refuse the file if it has another checksum; login: the certificate's fingerprint" },
 	[OPT_NOTE] = { "--note", "TEXT", "describe this version" },
 	[OPT_TEMPLATE] = { "--template", "TEMPLATE", "in a site's file: the guest is an instance of it" },
 	[OPT_ORIGIN] = { "--origin", "TEMPLATE@VERSION", "record the guest as created from that template" },
@@ -134,8 +134,7 @@ static void option_lines(FILE *f, cli_option_set options)
 void cli_help(FILE *f)
 {
 	static const char *const rows[][3] = {
-		{ "Guests", "guest, template", "create, run, change and migrate VMs" },
-		{ "", "snapshot", "create and revert snapshots" },
+		{ "Guests", "guest, template, snapshot", "create, run, change and migrate VMs" },
 		{ "", "backup, repository", "back up and restore" },
 		{ "Storage", "pool, volume, image", "manage storage, disks and disk images" },
 		{ "Cluster", "setup, cluster", "create, join, update or restore it" },
@@ -148,14 +147,15 @@ void cli_help(FILE *f)
 		{ "", "task, request", "follow and cancel long operations" },
 		{ "", "check, why, audit", "diagnose, and see who did what" },
 		{ "", "alert", "send mail or webhooks on trouble" },
-		{ "Access", "user, token, allow, web", "give out roles, and serve HTTPS" },
+		{ "Access", "user, token, allow", "give roles to people and programs" },
+		{ "", "web, login, logout", "serve HTTPS, and use it from afar" },
 		{ "Automation", "apply, diff, export", "keep the desired state in files" },
 		{ "", "import, resource", "move from Pacemaker, or work with it" },
 	};
 
-	fputs("usage: domus [--host [USER@]NODE] COMMAND [SUBCOMMAND] [ARGUMENTS] [--json]\n\n", f);
+	fputs("usage: domus [--host NODE|--url URL] COMMAND [SUBCOMMAND] [ARGUMENTS] [--json]\n\n", f);
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
-		fprintf(f, "%-14s%-25s%s\n", rows[i][0], rows[i][1], rows[i][2]);
+		fprintf(f, "%-13s%-27s%s\n", rows[i][0], rows[i][1], rows[i][2]);
 	fputs("\ndomus COMMAND --help      its subcommands and options\n"
 	      "domus help all            all subcommands; man 8 domus has the details\n"
 	      "domus help qm|virsh|xl    Proxmox's, libvirt's or Xen's commands, and ours\n", f);
@@ -163,13 +163,13 @@ void cli_help(FILE *f)
 
 void cli_help_all(FILE *f)
 {
-	fputs("usage: domus [--host [USER@]NODE] COMMAND [SUBCOMMAND] [ARGUMENTS]\n\n", f);
+	fputs("usage: domus [--host NODE|--url URL] COMMAND [SUBCOMMAND] [ARGUMENTS]\n\n", f);
 	for (const struct cli_noun *n = cli_nouns; n->name; n++)
 		for (const struct cli_verb *v = n->verbs; v->name; v++)
 			verb_line(f, n, v);
 	fputs("\ncommon options:\n", f);
 	option_lines(f, OPT(JSON) | OPT(SOCKET) | OPT(HELP));
-	fputs("\nls stands for list, and rm for delete or remove. --host runs the command there by ssh.\n", f);
+	fputs("\nls stands for list, and rm for delete or remove. --host runs the command there by ssh; --url uses HTTPS.\n", f);
 }
 
 void cli_help_noun(FILE *f, const struct cli_noun *noun)

@@ -2,6 +2,8 @@
  * domus --host: the whole command runs on a node, by the caller's own ssh. */
 #include "remote.h"
 
+#include "cli/url/url.h"
+
 #include "base/buf.h"
 #include "base/mem.h"
 
@@ -10,17 +12,17 @@
 #include <unistd.h>
 
 /* Returns how many arguments the option takes up. */
-static int take_host(char **args, const char **host)
+static int take_option(char **args, const char *name, const char **value)
 {
-	static const char joined[] = "--host=";
+	size_t len = strlen(name);
 
-	if (args[0] && !strncmp(args[0], joined, strlen(joined))) {
-		*host = args[0] + strlen(joined);
+	if (args[0] && !strncmp(args[0], name, len) && args[0][len] == '=') {
+		*value = args[0] + len + 1;
 		return 1;
 	}
-	if (!args[0] || strcmp(args[0], "--host"))
+	if (!args[0] || strcmp(args[0], name))
 		return 0;
-	*host = args[1] ?: "";
+	*value = args[1] ?: "";
 	return args[1] ? 2 : 1;
 }
 
@@ -66,8 +68,17 @@ static int become_ssh(struct cli *cli, const char *host, char **args)
 int remote_main(int argc, char **argv, const char *host, const struct cli_io *io)
 {
 	struct cli cli = { .io = io };
-	int taken = argc > 1 ? take_host(argv + 1, &host) : 0;
+	char stored[URL_SIZE];
+	const char *url = NULL;
+	int taken = argc > 1 ? take_option(argv + 1, "--host", &host)
+				       ?: take_option(argv + 1, "--url", &url)
+			     : 0;
 
+	if (!taken && !(host && *host) && argc > 1 && strcmp(argv[1], "setup") != 0 &&
+	    url_default(stored))
+		url = stored;
+	if (url)
+		return url_main(argc - taken, argv + taken, url, io);
 	if (!(taken || (host && *host)) || asks_for_help(argv + taken + 1))
 		return cli_main(argc - taken, argv + taken, io);
 	return become_ssh(&cli, host, argv + taken + 1);

@@ -7,7 +7,7 @@
 
 /*
  * As cli_main. But if the first argument is --host, or else @host is neither NULL nor empty, this
- * process becomes ssh to that host. Help is always given here.
+ * process becomes ssh to that host. Help is always given here. With --url, or else after a login, it is url_main.
  */
 int remote_main(int argc, char **argv, const char *host, const struct cli_io *io);
 

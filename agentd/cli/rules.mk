@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 ROOMS += cli
 cli.dir := agentd/cli
-cli.inner := backup cluster console fence guest import install node plan site task template user volume
+cli.inner := backup cluster console fence guest import install node plan site task template url user volume
 cli.may := base policy hypervisor spec proto outline client backup formats media xen spool
 cli.links := qemu
 cli.pkg := jansson libcrypto

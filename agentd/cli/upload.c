@@ -4,8 +4,10 @@
 
 #include "cli/task/jail.h"
 #include "rollback.h"
+#include "text.h"
 
 #include "base/mem.h"
+#include "base/mono.h"
 #include "base/url.h"
 
 #include <errno.h>
@@ -16,6 +18,7 @@
 #include <sys/sendfile.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
+#include <time.h>
 #include <unistd.h>
 
 #define STEP_BYTES ((size_t)1 << 20) /* between two looks for Ctrl-C */
@@ -39,24 +42,49 @@ int cli_check_path(struct cli *cli, const char *path)
 			path);
 }
 
+static void show_progress(struct cli *cli, struct progress *p, const char *path, off_t sent,
+			  off_t size)
+{
+	json_auto_t *figures =
+		json_pack("{s:s, s:I, s:I}", "name", "upload", "size", (json_int_t)size, "per_cent",
+			  (json_int_t)(100 * sent / size));
+	_cleanup_(buf_free) struct buf line = { 0 };
+	struct timespec now;
+
+	if (!cli->io->out_tty || cli_flag(cli, OPT_JSON))
+		return;
+	clock_gettime(CLOCK_MONOTONIC, &now);
+	buf_str(&line, "uploading ");
+	text_safe(&line, basename(path));
+	progress_out(p, figures, now.tv_sec * US_PER_S + now.tv_nsec / 1000, &line);
+	fprintf(cli->io->out, "\r\033[K%s", sent < size ? line.data : "");
+	fflush(cli->io->out);
+}
+
 /* Closes @to. */
-static int transfer(struct cli *cli, const char *path, int file, int to)
+static int transfer(struct cli *cli, const char *path, int file, off_t size, int to)
 {
 	json_auto_t *outcome = NULL;
+	struct progress progress = { 0 };
+	enum reply_code code;
+	off_t sent = 0;
 
-	while (!made_interrupted() && sendfile(to, file, NULL, STEP_BYTES) > 0)
-		continue;
+	while (!made_interrupted() && sendfile(to, file, &sent, STEP_BYTES) > 0)
+		show_progress(cli, &progress, path, sent, size);
+	show_progress(cli, &progress, path, size, size);
 	shutdown(to, SHUT_WR);
 	outcome = json_loadfd(to, JSON_DISABLE_EOF_CHECK, NULL);
 	close(to);
-	if (cli_bool(outcome, "complete"))
-		return 0;
-	return cli_error(cli, 1, "%s: %s", path,
-			 *cli_str(outcome, "error") ? cli_str(outcome, "error")
-						    : "the upload was interrupted");
+	code = reply_code_parse(cli_str(outcome, "code"));
+	if (code > REPLY_OK)
+		return cli_fail(cli, code, "%s: %s", path, cli_str(outcome, "error"));
+	return cli_bool(outcome, "complete")
+		       ? 0
+		       : cli_error(cli, 1, "%s: the upload was interrupted", path);
 }
 
-static int send_open_file(struct cli *cli, const char *path, int file, const char *name)
+static int send_open_file(struct cli *cli, const char *path, int file, const char *name,
+			  bool is_temporary)
 {
 	_cleanup_(reply_clear) struct reply r = { 0 };
 	struct stat st;
@@ -69,18 +97,19 @@ static int send_open_file(struct cli *cli, const char *path, int file, const cha
 			"%s: only root may import a file until this node's agent is updated", path);
 	return cli_call(cli, METHOD_UPLOAD_WRITE,
 			json_pack("{s:s, s:I, s:b}", "name", name, "size", (json_int_t)st.st_size,
-				  "temporary", 1),
+				  "temporary", (int)is_temporary),
 			&r)
-		       ?: transfer(cli, path, file, cli->client.ops->take_fd(cli->client.ctx));
+		       ?: transfer(cli, path, file, st.st_size,
+				   cli->client.ops->take_fd(cli->client.ctx));
 }
 
-static int send_file(struct cli *cli, const char *path, const char *name)
+int upload_file(struct cli *cli, const char *path, const char *name, bool is_temporary)
 {
 	int file = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC), ret;
 
 	if (file < 0)
 		return cli_error(cli, EXIT_USAGE, "%s: %s", path, strerror(errno));
-	ret = send_open_file(cli, path, file, name);
+	ret = send_open_file(cli, path, file, name, is_temporary);
 	close(file);
 	return ret;
 }
@@ -105,5 +134,5 @@ int upload_if_needed(struct cli *cli, json_t *params)
 	if (getrandom(&random, sizeof(random), 0) < 0)
 		return cli_error(cli, 1, "%s: %s", path, strerror(errno));
 	json_object_set_new(params, "upload", json_sprintf("temporary-%016" PRIx64, random));
-	return cli_check_path(cli, path) ?: cli_connect(cli) ?: send_file(cli, path, cli_str(params, "upload"));
+	return cli_check_path(cli, path) ?: cli_connect(cli) ?: upload_file(cli, path, cli_str(params, "upload"), true);
 }

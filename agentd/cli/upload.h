@@ -9,6 +9,8 @@
 bool cli_is_root(struct cli *cli);
 /* 0 if a subcommand may read @path; else the exit code after it has told why. Only a jail forbids any. */
 int cli_check_path(struct cli *cli, const char *path);
+/* Sends it as the upload @name, once connected; see upload.write. Returns as cli_check_path. */
+int upload_file(struct cli *cli, const char *path, const char *name, bool is_temporary);
 /* False for root, for a URL, and for a file that is an upload already. */
 bool upload_is_needed(struct cli *cli, const char *path);
 /*

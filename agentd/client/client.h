@@ -44,6 +44,13 @@ void client_close(struct client *c);
 bool client_need_descriptors(struct client *c);
 /* Connects to the stream socket, and takes nothing from the environment. False: no agent listens. */
 bool client_connect_stream(const char *suffix, struct client *ret);
+/* Starts a program that acts as the stream socket on its standard input. @c keeps its token. REPLY_OK or REPLY_NO_AGENT. */
+enum reply_code client_connect_program(const char *const *argv, struct client *c, struct err *ret_err);
+/* These set @c's token from @text, or from the environment if that has one. 0 or -EINVAL. */
+int client_take_token(const char *variable, const char *text, struct client *c, struct err *ret_err);
+int client_read_token(struct client *c, struct err *ret_err);
+/* Asks whether the caller has any rights, and closes @c if not. */
+enum reply_code client_log_in(struct client *c, struct err *ret_err);
 
 /* Texts in it are the cluster's and may hold anything but zeros. */
 struct reply {

@@ -14,7 +14,7 @@
 #define FILE_BYTES 4096
 
 /* An empty one, as from an unset shell variable, must not leave root with all its rights. */
-static int take_token(const char *variable, const char *text, struct client *c, struct err *ret_err)
+int client_take_token(const char *variable, const char *text, struct client *c, struct err *ret_err)
 {
 	size_t len;
 
@@ -29,7 +29,7 @@ static int take_token(const char *variable, const char *text, struct client *c, 
 	return 0;
 }
 
-static int read_token(struct client *c, struct err *ret_err)
+int client_read_token(struct client *c, struct err *ret_err)
 {
 	const char *path = getenv("DOMUS_TOKEN_FILE"), *token = getenv("DOMUS_TOKEN");
 	_cleanup_(buf_free) struct buf text = { 0 };
@@ -38,7 +38,7 @@ static int read_token(struct client *c, struct err *ret_err)
 	FILE *f;
 
 	if (token)
-		return take_token("DOMUS_TOKEN", token, c, ret_err);
+		return client_take_token("DOMUS_TOKEN", token, c, ret_err);
 	if (!path)
 		return 0;
 	f = fopen(path, "re");
@@ -48,7 +48,7 @@ static int read_token(struct client *c, struct err *ret_err)
 	fclose(f);
 	if (saved_clean(&text, &err) < 0)
 		return err_set(ret_err, -EINVAL, "DOMUS_TOKEN_FILE: %s", err.text);
-	return take_token("DOMUS_TOKEN_FILE", buf_cstr(&text), c, ret_err);
+	return client_take_token("DOMUS_TOKEN_FILE", buf_cstr(&text), c, ret_err);
 }
 
 static void take_word(const char *variable, char *ret, size_t size)
@@ -59,7 +59,7 @@ static void take_word(const char *variable, char *ret, size_t size)
 }
 
 /* Any account can connect to the stream socket, so only a request tells whether it has rights. */
-static enum reply_code log_in(struct client *c, struct err *ret_err)
+enum reply_code client_log_in(struct client *c, struct err *ret_err)
 {
 	struct reply r;
 	enum reply_code code = client_call(c, METHOD_WHOAMI, NULL, &r);
@@ -83,7 +83,7 @@ enum reply_code client_connect(const char *suffix, struct client *ret, struct er
 			PROTO_SUFFIX_MAX);
 		return REPLY_BAD_REQUEST;
 	}
-	if (read_token(&caller, ret_err) < 0)
+	if (client_read_token(&caller, ret_err) < 0)
 		return REPLY_DENIED;
 	code = qb_connect(service, &way, ret_err);
 	if (code != REPLY_OK && (code != REPLY_DENIED || !stream_connect(service, &way)))
@@ -94,7 +94,7 @@ enum reply_code client_connect(const char *suffix, struct client *ret, struct er
 	caller.ops = way.ops;
 	caller.ctx = way.ctx;
 	*ret = caller;
-	return code == REPLY_OK && !ret->token[0] ? REPLY_OK : log_in(ret, ret_err);
+	return code == REPLY_OK && !ret->token[0] ? REPLY_OK : client_log_in(ret, ret_err);
 }
 
 bool client_connect_stream(const char *suffix, struct client *ret)

@@ -9,10 +9,12 @@
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/un.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 struct stream_client {
 	int fd, passed;
+	pid_t program; /* 0: the agent itself is at the other end */
 };
 
 static ssize_t receive(struct stream_client *s, struct buf *reply)
@@ -85,17 +87,47 @@ static void stream_close(void *ctx)
 
 	if (s->passed >= 0)
 		close(s->passed);
+	shutdown(s->fd, SHUT_RDWR);
 	close(s->fd);
+	if (s->program > 0)
+		waitpid(s->program, NULL, 0);
 	free(s);
+}
+
+static const struct client_ops ops = { .exchange = exchange,
+				       .close = stream_close,
+				       .take_fd = take_fd };
+
+/* In a session of its own it outlives a Ctrl-C, after which requests may follow. */
+enum reply_code client_connect_program(const char *const *argv, struct client *c,
+				       struct err *ret_err)
+{
+	struct stream_client s = { .passed = -1 };
+	int pair[2];
+
+	if (access(argv[0], X_OK) < 0 ||
+	    socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0) {
+		err_set(ret_err, -EIO, "%s: %s", argv[0], strerror(errno));
+		return REPLY_NO_AGENT;
+	}
+	s.program = fork();
+	if (s.program == 0) {
+		setsid();
+		if (dup2(pair[1], STDIN_FILENO) == STDIN_FILENO)
+			execv(argv[0], (char *const *)argv);
+		_exit(1);
+	}
+	close(pair[1]);
+	s.fd = pair[0];
+	c->ops = &ops;
+	c->ctx = mem_dup(&s, sizeof(s));
+	return REPLY_OK;
 }
 
 /* The name is free while no agent runs, and a token is a secret. */
 bool stream_connect(const char *service, struct client *ret)
 {
-	static const struct client_ops ops = { .exchange = exchange,
-					       .close = stream_close,
-					       .take_fd = take_fd };
-	struct stream_client s = { socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0), -1 };
+	struct stream_client s = { socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0), -1, 0 };
 	struct sockaddr_un address;
 	socklen_t len = proto_stream_address(service, &address);
 	struct ucred who;

@@ -5,12 +5,12 @@
 
 _domus_names() {
 	# Names are letters, digits, '.', '_' and '-': the agent takes no others.
-	domus "$1" list --json 2>/dev/null |
+	domus ${url:+--url "$url"} "$1" list --json 2>/dev/null |
 		sed -n 's/^      "name": "\([A-Za-z0-9._-]*\)",\{0,1\}$/\1/p'
 }
 
 _domus_volumes() {
-	domus volume list 2>/dev/null | sed -n 's/^\([A-Za-z0-9._-]*\/[A-Za-z0-9._-]*\) .*/\1/p'
+	domus ${url:+--url "$url"} volume list 2>/dev/null | sed -n 's/^\([A-Za-z0-9._-]*\/[A-Za-z0-9._-]*\) .*/\1/p'
 }
 
 # What can stand for an argument that the help calls $1.
@@ -30,12 +30,14 @@ _domus_argument() {
 }
 
 _domus() {
-	if [[ ${COMP_WORDS[1]-} == --host ]]; then
-		# Bash makes three words of USER@NODE.
+	local url=
+	if [[ ${COMP_WORDS[1]-} == --host || ${COMP_WORDS[1]-} == --url ]]; then
+		# Bash makes a word of each @ and colon.
 		local n=1 host
-		[[ ${COMP_WORDS[3]-} == @ ]] && n=3
+		while [[ ${COMP_WORDS[n + 2]-} == [@:] ]]; do ((n += 2)); done
 		((COMP_CWORD > n + 1)) || return
 		printf -v host %s "${COMP_WORDS[@]:2:n}"
+		[[ ${COMP_WORDS[1]} == --url ]] && url=$host host=
 		local -x DOMUS_HOST=$host
 		local COMP_WORDS=(domus "${COMP_WORDS[@]:n+2}") COMP_CWORD=$((COMP_CWORD - n - 1))
 	fi

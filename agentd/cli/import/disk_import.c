@@ -4,6 +4,7 @@
 
 #include "cli/guest/definition.h"
 #include "cli/task/task.h"
+#include "cli/upload.h"
 
 #include "base/temp.h"
 
@@ -91,7 +92,7 @@ static int copy_device(const char *path, int to, struct err *ret_err)
 static int stage_and_copy(struct bring *b, struct brought *one)
 {
 	const json_t *pool = bring_pool(b->pools, one->volume.pool);
-	const char *folder = strcmp(cli_str(pool, "backend"), "dir") || geteuid()
+	const char *folder = strcmp(cli_str(pool, "backend"), "dir") || !cli_is_root(b->cli)
 				     ? getenv("TMPDIR") ?: "/var/tmp"
 				     : cli_str(pool, "path");
 	_cleanup_(buf_free) struct buf path = { 0 };

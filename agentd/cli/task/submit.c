@@ -4,6 +4,8 @@
 #include "task_show.h"
 #include "worker.h"
 
+#include "cli/url/url.h"
+
 #include "base/mem.h"
 #include "base/mono.h"
 
@@ -103,7 +105,7 @@ static bool await_end(const struct follower *f, struct reply *ret)
 	}
 }
 
-static int print_id(struct cli *cli, const struct reply *submitted)
+int task_print_id(struct cli *cli, const struct reply *submitted)
 {
 	json_auto_t *result =
 		json_pack("{s:O}", "task", json_object_get(submitted->result, "index"));
@@ -127,7 +129,7 @@ static int follow_to_end(struct follower *f, const struct reply *submitted)
 			       ? task_tell_end(cli, r.result)
 			       : 1;
 	if (f->detaches && (f->detached || f->exit_code == 0))
-		return print_id(cli, submitted);
+		return task_print_id(cli, submitted);
 	if (f->exit_code == 0 && ferror(cli->io->out))
 		return cli_error(cli, 1, "cannot write the output");
 	if (f->exit_code >= 0)
@@ -146,7 +148,7 @@ static int follow_repeated(struct cli *cli, bool detaches, const struct reply *s
 	int64_t id = cli_int(submitted->result, "index");
 
 	cli_error(cli, 0, "this request was already submitted as task %lld", (long long)id);
-	return detaches ? print_id(cli, submitted) : task_wait(cli, id);
+	return detaches ? task_print_id(cli, submitted) : task_wait(cli, id);
 }
 
 /* An agent of an earlier release does not know the method. Without any, the subcommand says what is wrong. */
@@ -167,6 +169,10 @@ int task_submit(struct cli *cli)
 		return run_in_worker(cli, kind);
 	if (kind == TASK_KIND_INVALID)
 		return TASK_RUN_HERE;
+	if (cli->io->url && (kind == TASK_APPLY || kind == TASK_DEFINE))
+		return run_here(cli, detaches, "the node does not have this machine's files");
+	if (cli->io->url)
+		return url_task(cli, kind, detaches);
 	if (!follower_open(&f, cli))
 		ret = run_here(cli, detaches, "this process cannot listen for its output");
 	else if (!cli_try(cli, METHOD_TASK_SUBMIT, params_of(cli, kind, f.name), &r))
