@@ -2,12 +2,13 @@
 # SPDX-License-Identifier: Apache-2.0
 # Debian packages that building, testing and the lab need.
 #
-#	deps.sh check [model|fuzz|vm|mapping|ocf|systems|web|office|files|deb|rpm|packages]	names what is missing; status 1 if anything is
-#	deps.sh install [model|fuzz|vm|mapping|ocf|systems|web|office|files|deb|rpm|packages]	installs it as root, else prints the command that does
+#	deps.sh check [model|fuzz|vm|mapping|ocf|systems|web|office|files|clients|deb|rpm|packages]	names what is missing; status 1 if anything is
+#	deps.sh install [model|fuzz|vm|mapping|ocf|systems|web|office|files|clients|deb|rpm|packages]	installs it as root, else prints the command that does
 #
 # With the word model: what make model needs, and nothing else. With fuzz, vm, mapping, ocf: what make fuzz, make
 # check-vm, make bench-mapping and make bench-ocf need beyond the rest. With systems: what make check-install
 # and make bench-guest need. With deb, rpm, packages: all that make deb, make rpm and make check-packages need.
+# With clients: the programs that test the HTTPS API.
 # With web, office: what make case-web and make case-office need beyond the rest.
 #
 # While packages are installed no daemon may start (corosync's would, on the host itself):
@@ -34,6 +35,9 @@ systems="mmdebstrap bubblewrap e2fsprogs dnsmasq-base debian-installer-$release-
 ocf="libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients"
 web="mmdebstrap e2fsprogs postgresql-client"
 files="guestfish linux-image-cloud-amd64 e2fsprogs"
+# Debian 13 has split two of these.
+clients="prometheus fence-agents python3-requests nginx-light ansible-core wrk"
+[ "$release" = 12 ] || clients="$clients promtool fence-agents-redfish"
 office="mmdebstrap e2fsprogs smbclient libnfs-utils"
 deb="$build libosinfo-1.0-dev build-essential debhelper dh-apparmor po-debconf apt-utils"
 rpm="$build libosinfo-1.0-dev rpm"
@@ -92,7 +96,7 @@ have_lists() {
 install() {
 	# Other packages bring these along; Pacemaker's unit would start corosync too.
 	new_daemons=
-	for daemon in corosync tgt pacemaker logd ssh; do
+	for daemon in corosync tgt pacemaker logd ssh prometheus nginx; do
 		[ -e "/lib/systemd/system/$daemon.service" ] || new_daemons="$new_daemons $daemon"
 	done
 	forbid_daemons
@@ -117,6 +121,7 @@ systems) all=$systems ;;
 web) all=$web ;;
 office) all=$office ;;
 files) all=$files ;;
+clients) all=$clients ;;
 deb) all=$deb ;;
 rpm) all=$rpm ;;
 packages) all=$packages ;;
@@ -143,7 +148,7 @@ install)
 	install
 	;;
 *)
-	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems|web|office|files|deb|rpm|packages]" >&2
+	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems|web|office|files|clients|deb|rpm|packages]" >&2
 	exit 2
 	;;
 esac

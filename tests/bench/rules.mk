@@ -67,6 +67,13 @@ bench-tasks:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_tasks.py
 
+BENCHES += bench-web
+.PHONY: bench-web
+bench-web:
+	@packaging/deps.sh install clients
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_web.py
+
 BENCHES += bench-keep
 .PHONY: bench-keep
 bench-keep:

@@ -22,4 +22,10 @@ void fuzz_lvm(const char *text, size_t len);
  */
 void fuzz_load(const char *text, size_t len);
 
+/*
+ * "VERB PATH KEY=VALUE...", a header's value and a body, each after a line's end. No value becomes an option of a command, no
+ * secret has a character that ends a header, and no text adds a line to the metrics.
+ */
+void fuzz_web(const char *text, size_t len);
+
 #endif

@@ -1,10 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 # Fuzzing with clang's libFuzzer (packaging/deps.sh install fuzz). What it finds, and what it learns, goes to BUILD/fuzz; an input that
-# broke something belongs into tests/fuzz/rules, storage or load, which the unit test fuzz goes through.
+# broke something belongs into tests/fuzz/rules, storage, load or web, which the unit test fuzz goes through.
 #	make fuzz [FUZZ_SECONDS=60] [SEED=n]
 ROOMS += fuzz
 fuzz.dir := tests/fuzz
-fuzz.may := base policy storage crowd hypervisor history inventory qemu
+fuzz.may := base policy storage crowd hypervisor history inventory qemu proto rest
 fuzz.pkg := jansson
 fuzz.units := fuzz
 
@@ -18,7 +18,9 @@ fuzz:
 	@packaging/deps.sh install fuzz
 	+@$(MAKE) --no-print-directory FUZZING=1 SAN=1 CC=clang BUILD=$(FUZZ) CFLAGS="$(FUZZ_CFLAGS)" \
 		LDFLAGS=-fsanitize=fuzzer $(FUZZ)/san/bin/domus-fuzz-rules
-	@mkdir -p $(FUZZ)/corpus $(FUZZ)/images $(FUZZ)/load
+	@mkdir -p $(FUZZ)/corpus $(FUZZ)/images $(FUZZ)/load $(FUZZ)/web
+	FUZZ=web $(FUZZ)/san/bin/domus-fuzz-rules -max_total_time=$(FUZZ_SECONDS) -seed=$(or $(SEED),0) -max_len=2000 -timeout=10 \
+		-artifact_prefix=$(FUZZ)/ -print_final_stats=1 $(FUZZ)/web tests/fuzz/web
 	FUZZ=load $(FUZZ)/san/bin/domus-fuzz-rules -max_total_time=$(FUZZ_SECONDS) -seed=$(or $(SEED),0) -max_len=6000 -timeout=10 \
 		-artifact_prefix=$(FUZZ)/ -print_final_stats=1 $(FUZZ)/load tests/fuzz/load
 	FUZZ=storage $(FUZZ)/san/bin/domus-fuzz-rules -max_total_time=$(FUZZ_SECONDS) -seed=$(or $(SEED),0) -max_len=6000 -timeout=10 \

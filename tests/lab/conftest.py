@@ -26,6 +26,8 @@ from labcore import build_folder, labs as labs_up  # noqa: E402
 from labkit import Checker, Lab, LabError  # noqa: E402
 from vmlab import Machine, VmLab  # noqa: E402
 
+pytest.register_assert_rewrite("webkit", "web_routes", "web_limits", "web_streams", "web_clients")
+
 LOG_LINES = 60
 REPORTS = build_folder() / "sanitizers" / str(os.getpid())
 numbers = itertools.count(1)
@@ -150,11 +152,11 @@ def bare_lab(make_lab: Callable[..., Lab]) -> Lab:
 
 
 @pytest.fixture(scope="module")
-def formed() -> Iterator[Cluster]:
-    """Three nodes that are one cluster, with power switches and a pool; shared by the tests of a file."""
+def formed(request: pytest.FixtureRequest) -> Iterator[Cluster]:
+    """Three nodes that are one cluster, with power switches and a pool; shared by the tests of a file, which may set LAB_WISHES."""
     lab = Lab(f"test-{os.getpid()}-{next(numbers)}")
     try:
-        lab.up(3)
+        lab.up(3, **getattr(request.module, "LAB_WISHES", {}))
         cluster = Cluster(lab)
         cluster.form()
         yield cluster

@@ -36,9 +36,10 @@ from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, end_pro
 
 SOURCE = Path(__file__).resolve().parent
 SWITCH = "switch"
-DAEMONS = {"agent": "domus-agentd", "corosync": "corosync", "guardd": "domus-guardd"}
+DAEMONS = {"agent": "domus-agentd", "corosync": "corosync", "guardd": "domus-guardd", "webd": "domus-webd"}
+WEB_USER = "www-data"       # every Debian has it
 UNITS = {"corosync": "corosync", "domus-agentd": "agent"}
-LOGS = {"agent": "agentd.log", "corosync": "corosync.out", "guardd": "guardd.log"}
+LOGS = {"agent": "agentd.log", "corosync": "corosync.out", "guardd": "guardd.log", "webd": "webd.log"}
 DEFAULTS = {"nodes": 0, "token": 1000, "token_coefficient": 0, "agents": True, "agent_args": [],
             "links": 1, "link_mode": "active", "conf_edits": [], "quorate": True, "guard": False, "empty": False}
 
@@ -167,6 +168,8 @@ class Node(Place):
             self.daemon("guardd", "start")
         if self.lab.config["agents"] and self.is_enabled("domus-agentd"):
             self.daemon("agent", "start")
+        if self.lab.config.get("web"):
+            self.daemon("webd", "start")
 
     def is_enabled(self, unit: str) -> bool:
         """Whether a boot starts the unit."""
@@ -200,11 +203,16 @@ class Node(Place):
         """How a daemon of the node is started."""
         if daemon == "corosync":
             return ["corosync", "-f"]
+        if daemon == "webd" and (root := os.environ.get("LAB_WEBD_ROOT")):      # another release's libraries
+            return ["chroot", f"--userspec={WEB_USER}:{WEB_USER}", root, "/var/tmp/domus/bin/domus-webd"]
+        if daemon == "webd":        # the build directory may be closed to others
+            return ["env", "-C", str(self.lab.build / "bin"), "setpriv", "--reuid", WEB_USER, "--regid", WEB_USER, "--clear-groups", "./domus-webd"]
         xen = ["--xen", str(self.lab.program("domus-xen-fake"))] if self.name in self.lab.config.get("xen", ()) else []
         if daemon == "guardd":
             return labboard.guardd_command(self.lab.build, self.board, Path("/run/domus"), self.slice) + xen
         cgroup = ["--cgroup", str(self.slice)] if self.lab.config.get("guard") else []
-        return [str(self.agent_program()), *cgroup, *xen, "--run-dir", "/run/domus", "--state-dir", "/var/lib/domus",
+        web = ["--web-user", WEB_USER] if self.lab.config.get("web") else []
+        return [str(self.agent_program()), *cgroup, *xen, *web, "--run-dir", "/run/domus", "--state-dir", "/var/lib/domus",
                 "--fence-dir", str(self.lab.build / "bin"), "--secrets-dir", str(self.folder / "secrets"), *self.lab.config["agent_args"]]
 
     def agent_program(self) -> Path:
@@ -361,7 +369,7 @@ class Lab:
         Wishes are those of DEFAULTS. "links" 2 gives the ring a second network; "conf_edits" are pairs of a text in
         corosync.conf and what stands there instead; with "quorate" False no ring is waited for; "guard" gives each node
         domus-guardd and a watchdog (see guardkit.py); "empty" hosts wait for `domus setup` (see labempty.py);
-        "xen" names the nodes that run a fake Xen (tests/xen/fake.h)."""
+        "xen" names the nodes that run a fake Xen (tests/xen/fake.h); "web" starts domus-webd."""
         require_root()
         if not 1 <= nodes <= 16:
             raise LabError(f"{nodes} nodes: a lab has 1 to 16")

@@ -34,6 +34,15 @@ check-install:
 	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider \
 		--basetemp=$(abspath $(B))/pytest-install $(if $K,-k "$K") tests/lab/real_systems.py tests/lab/real_hosts.py
 
+# OpenTofu, Ansible, nginx and generated TypeScript against the HTTPS API, and its tests on Debian 13.
+.PHONY: check-web
+check-web:
+	@packaging/deps.sh install packages
+	@packaging/deps.sh install clients
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -rfEs -p no:cacheprovider \
+		--basetemp=$(abspath $(B))/pytest-web $(if $K,-k "$K") tests/lab/real_web.py
+
 # Builds the packages, runs lintian, installs them into a root of their own and runs a guest there.
 .PHONY: check-packages
 check-packages:

@@ -19,6 +19,7 @@ from typing import NamedTuple
 # The arguments of make, the short parts first.
 PARTS = {
     "demo": ["demo"],
+    "web": ["check-web"],
     "fresh-seeds": ["fresh-seeds"],
     "fuzz": ["fuzz", "FUZZ_SECONDS=300"],
     "crash-points": ["crash-points"],

@@ -51,9 +51,15 @@ static void test_load(void **state)
 	go_through("tests/fuzz/load", fuzz_load);
 }
 
+static void test_web(void **state)
+{
+	(void)state;
+	go_through("tests/fuzz/web", fuzz_web);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_rules), cmocka_unit_test(test_storage), cmocka_unit_test(test_load) };
+	const struct CMUnitTest tests[] = { cmocka_unit_test(test_rules), cmocka_unit_test(test_storage), cmocka_unit_test(test_load), cmocka_unit_test(test_web) };
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
