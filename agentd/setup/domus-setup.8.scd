@@ -55,6 +55,9 @@ A node is named after its host, so give each host its own name first. A firewall
 *--guard* *on*|*soft*|*off*
 	Enables the guard (watchdog self-fencing), from the third host on; see *domus-guard*(7). *soft* loads and accepts softdog. Default: on if the first host has a hardware watchdog.
 
+*--web*
+	Runs *domus web on*, which prints a login link; see *domus-web*(7). Default: off. Without *--yes*, the first host asks on a terminal if it has the package domus-web.
+
 *--arbiter*
 	With *--join*: this host votes, and gets no guests, bridge or pool.
 

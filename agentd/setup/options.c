@@ -34,6 +34,8 @@ static const struct option_info {
 			  "none" },
 	[OPTION_GUARD] = { "--guard", "MODE", "on|soft|off", HOST,
 			   "watchdog self-fencing: on, soft (also allow softdog) or off" },
+	[OPTION_WEB] = { "--web", NULL, "", HOST,
+			 "serve HTTPS on all hosts, and print a login link" },
 	[OPTION_ARBITER] = { "--arbiter", NULL, "", JOIN, "join as a quorum-only node" },
 	[OPTION_INVITE] = { "--invite", "SECONDS", "\\d{1,3}|1[0-7]\\d\\d|1800", HOST | JOIN,
 			    "how long the next host's token lasts, 0 to 1800; default: 1800" },

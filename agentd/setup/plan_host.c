@@ -205,6 +205,7 @@ int plan_member(struct setup *s, struct err *ret_err)
 	    (plan_bridge(s, ret_err) < 0 || plan_pool(s, ret_err) < 0))
 		return ret_err->code;
 	plan_guard(s);
+	plan_web(s);
 	return 0;
 }
 

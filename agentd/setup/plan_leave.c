@@ -73,7 +73,7 @@ static int shelve_state(struct setup *s, struct err *ret_err)
 	glob_t files = { 0 };
 
 	(void)s;
-	glob(SETUP_STATE_DIR "/{ledger.db*,setup.json}", GLOB_BRACE, NULL, &files);
+	glob(SETUP_STATE_DIR "/{ledger.db*,setup.json,certificate.json}", GLOB_BRACE, NULL, &files);
 	for (size_t i = 0; r == 0 && i < files.gl_pathc; i++)
 		r = rename(files.gl_pathv[i], fmt("%s%s", shelf, strrchr(files.gl_pathv[i], '/')));
 	globfree(&files);

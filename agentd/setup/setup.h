@@ -31,6 +31,7 @@ enum option {
 	OPTION_BRIDGE_ON,
 	OPTION_POOL,
 	OPTION_GUARD,
+	OPTION_WEB,
 	OPTION_ARBITER,
 	OPTION_INVITE,
 	OPTION_FORCE,
@@ -123,6 +124,7 @@ int plan_bridge(struct setup *s, struct err *ret_err);
 json_t *
 xen_look(void); /* plan_xen.c: what `domus-xen host` says, the caller's; NULL: no Xen node */
 void plan_xen(struct setup *s);
+void plan_web(struct setup *s); /* may ask the person */
 int plan_pool(struct setup *s, struct err *ret_err);
 void plan_unmount(steps *list); /* of what plan_pool has mounted */
 

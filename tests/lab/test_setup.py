@@ -17,8 +17,9 @@ def test_from_one_host_to_three_and_back(make_lab) -> None:
     """A guest runs through all of it, and the first corosync is never restarted."""
     lab = make_lab(3, empty=True, links=2, guard=True)
     (n1, n2, n3), cluster = lab.nodes, Cluster(lab)
-    options = ("--name", "office", "--pool", "/srv/domus", "--guard", "on")
+    options = ("--name", "office", "--pool", "/srv/domus", "--guard", "on", "--web")
     old = set_up(n1, *options)["token"]
+    assert domus(n1, "web", "status")["on"]
     again = set_up(n1, *options)
     assert again["steps"] == [] and "does not share" in refused(n2, "--join", old)
     corosync, boot = n1.daemon_pid("corosync"), cluster.run().boot
@@ -60,6 +61,13 @@ def test_nothing_stays_without_a_yes(make_lab) -> None:
     with terminal(n1) as run:
         run.expect("Do this?", "no\n")
         assert run.process.wait() == 4 and "crypto_cipher: aes256" in run.seen
+    n1.shell("echo domus-web:x:990:990::/:/bin/false >>/etc/passwd")       # the node's /etc is an overlay
+    for answer in ("y\n", "\n"):
+        with terminal(n1) as run:
+            run.expect("serve HTTPS", answer)
+            run.expect("Do this?", "no\n")
+            assert run.process.wait() == 4 and ("domus web on" in run.seen) == (answer == "y\n")
+    n1.shell("sed -i /^domus-web:/d /etc/passwd")
     for end in (signal.SIGINT, signal.SIGKILL):
         with terminal(n1) as run:
             run.expect("Do this?", "yes\nyes\n")
