@@ -84,6 +84,9 @@ is down they are not monitored. The other nodes wait 30 seconds for it, and then
 
 	Only root may read it. They are also sent to http servers, unencrypted.
 
+/var/lib/domus/certificate.json
+	This node's certificate and key for HTTPS; see *domus-web*(7). If it is lost, the agent issues a new one.
+
 /var/lib/domus/ledger.db
 	The ledger. Each record in it has a checksum, and all are verified when the agent starts.
 

@@ -40,7 +40,7 @@ A node without quorum hears of no revocation, so there a user of the ledger can 
 
 # WHAT ONLY ROOT MAY DO
 
-No role equals root on a host. Only root creates pools and repositories, adopts volumes, exports images and the ledger, sets fence devices, restores a cluster, and gives a guest a *kernel* of the host.
+No role equals root on a host. Only root creates pools and repositories, adopts volumes, exports images and the ledger, sets fence devices, turns the web on, restores a cluster, and gives a guest a *kernel* of the host.
 A restore, clone, import or *apply* by anyone else is refused as a whole if it needs one of these.
 
 Others name no path on a host. They use these instead:
@@ -89,6 +89,11 @@ Users manage their own tokens, but only an admin's token can create another one.
 A cluster has up to 1,024 users and 4,096 tokens, and a user up to 32 tokens. An account has up to 16 connections and 500 requests a second on a node; root has connections of its own.
 *ledger export* includes users, tokens and groups. A site directory and *cluster restore* do not, so create them again after a disaster.
 
+# PASSWORDS AND SESSIONS
+
+For the web a user can have a password and a second factor: *domus user password* and *domus user totp*. A login there gives a session, which works like a token; see *domus-web*(7).
+A session from a password or a link has its user's rights, and can create that user's tokens.
+
 # AUDIT LOG
 
 *domus audit* shows who requested what, when, on which node, from where, with which credential and with which outcome.
@@ -102,14 +107,14 @@ domus audit --refused --since 7d
 It has each request that changes something or opens a console, each refusal for lack of rights, and each login of a user or token. What the cluster does by itself is in *domus events*.
 The outcome is *ok* if the request was accepted, *unknown* if the caller left first, or else a code of *domus-api*(7).
 
-The credential is *root*, *group* (the Unix group domus), *unix* or *token* with its name. For root the record has *SUDO_USER*. FROM is the client's address in *SSH_CONNECTION*. The caller's environment supplies both, so they are its own word.
-A record has names, numbers and paths, but no definition, URL, fence parameter, key or token.
+The credential is *root*, *group* (the Unix group domus), *unix*, *token* with its name, or *session*. A login to the web has *password*, *link* or *token*, and a bad console ticket has *none*. For root the record has *SUDO_USER*. FROM is the client's address in *SSH_CONNECTION*. The caller's environment supplies both, so they are its own word.
+A record has names, numbers and paths, but no definition, URL, fence parameter, key, password or token. A login with an unknown name is recorded as the account of *domus-webd*(8), since that name may be a password.
 
-The same login, refusal, screenshot or keyboard input is recorded once in ten minutes. A node records up to 120 refusals a minute, and counts the rest.
+The same login, refusal, screenshot or keyboard input is recorded once in ten minutes, except for logins to the web. A node records up to 120 refusals a minute, and counts the rest.
 
 Each node keeps its own records, and copies of those that it has heard from the others, in _/var/lib/domus/audit_ for 90 days. They also go to its journal, after "audit:".
 The files take up to 16 MiB for each user and day, and stop when less than 128 MiB is free; *status* then shows an alarm. Root on a node can change that node's files.
 
 # SEE ALSO
 
-*domus*(8), *domus-api*(7), *domus-events*(7), *domus-task*(7)
+*domus*(8), *domus-api*(7), *domus-events*(7), *domus-task*(7), *domus-web*(7)
