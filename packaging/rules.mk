@@ -12,6 +12,7 @@ install-system:
 	install -D -m 0644 -t $(DESTDIR)$(UNITDIR) packaging/systemd/*
 	install -D -m 0644 packaging/corosync-restart.conf $(DESTDIR)$(UNITDIR)/corosync.service.d/domus.conf
 	install -D -m 0644 packaging/sysusers.conf $(DESTDIR)$(PREFIX)/lib/sysusers.d/domus-agent.conf
+	install -D -m 0644 packaging/sysusers-web.conf $(DESTDIR)$(PREFIX)/lib/sysusers.d/domus-web.conf
 	install -D -m 0755 -t $(DESTDIR)$(PREFIX)/share/domus packaging/package-hook
 	install -D -m 0644 packaging/completion/domus.bash \
 		$(DESTDIR)$(PREFIX)/share/bash-completion/completions/domus

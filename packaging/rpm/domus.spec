@@ -12,6 +12,7 @@ BuildRequires: corosynclib-devel pacemaker-libs-devel
 BuildRequires: pkgconfig(devmapper) pkgconfig(expat) pkgconfig(glib-2.0) pkgconfig(jansson)
 BuildRequires: pkgconfig(libcrypt) pkgconfig(libiscsi) pkgconfig(libosinfo-1.0) pkgconfig(libqb)
 BuildRequires: pkgconfig(libarchive) pkgconfig(libssl) pkgconfig(libxml-2.0) pkgconfig(sqlite3)
+BuildRequires: pam-devel wslay-devel pkgconfig(libcurl) pkgconfig(libmicrohttpd) pkgconfig(liboath)
 Requires: libarchive
 Recommends: openssh-clients
 
@@ -29,6 +30,16 @@ Recommends: fence-agents-ipmilan lvm2 nfs-utils swtpm
 
 %description agent
 Install this package on each host of a cluster, and then run "domus setup".
+
+%package web
+Summary: Cluster manager for virtual machines: HTTPS server
+Requires: domus-agent = %{version}-%{release}
+Requires: pam
+Requires(post): systemd domus-agent
+Requires(preun): domus-agent
+
+%description web
+Install this package on each host. It opens no port before you run "domus web on".
 
 %package resource-agents
 Summary: Cluster manager for virtual machines: OCF resource agents
@@ -48,6 +59,7 @@ With these resource agents, Pacemaker decides where the guests run.
 
 %install
 %make_install NO_XEN=1 PREFIX=%{_prefix} ZSHDIR=%{_datadir}/zsh/site-functions
+install -D -m 0644 packaging/rpm/domus.pam %{buildroot}%{_sysconfdir}/pam.d/domus
 
 %pre agent
 # The installed hook runs here, and an older one does not know this word.
@@ -65,11 +77,21 @@ if [ "$1" = 0 ]; then
 	systemctl -q disable domus-agentd domus-node-shutdown || :
 fi
 
+%post web
+systemd-sysusers domus-web.conf
+%{_datadir}/domus/package-hook web-installed
+
+%preun web
+if [ "$1" = 0 ]; then
+	%{_datadir}/domus/package-hook web-remove
+fi
+
 %files
 %license LICENSE
 %doc README.md docs
 %{_datadir}/doc/domus/examples
 %{_bindir}/domus
+%{_bindir}/domus-https
 %{_bindir}/domus-import
 %{_datadir}/bash-completion/completions/domus
 %{_datadir}/zsh/site-functions/_domus
@@ -77,11 +99,23 @@ fi
 
 %files agent
 %{_bindir}/domus-*
+%exclude %{_bindir}/domus-https
 %exclude %{_bindir}/domus-import
 %{_prefix}/sbin/*
 %{_prefix}/lib/systemd/system/*
 %{_prefix}/lib/sysusers.d/*
 %{_datadir}/domus
+%exclude %{_datadir}/domus/monitoring
+%exclude %{_prefix}/sbin/domus-webd
+%exclude %{_prefix}/lib/systemd/system/domus-webd.service
+%exclude %{_prefix}/lib/sysusers.d/domus-web.conf
+
+%files web
+%config(noreplace) %{_sysconfdir}/pam.d/domus
+%{_datadir}/domus/monitoring
+%{_prefix}/sbin/domus-webd
+%{_prefix}/lib/systemd/system/domus-webd.service
+%{_prefix}/lib/sysusers.d/domus-web.conf
 
 %files resource-agents
 %{_prefix}/lib/ocf/resource.d/domus

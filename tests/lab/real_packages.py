@@ -24,6 +24,15 @@ domus-agentd --accel tcg &
 soon "domus status --json | grep -q 'quorate.: true'"
 domus cluster init packed
 domus pool create default /srv
+setpriv --reuid domus-web --regid domus-web --clear-groups domus-webd &
+domus web on --no-wait
+domus web authority >/run/ca.pem
+soon "curl -s -o /dev/null --cacert /run/ca.pem https://127.0.0.1:8443/"
+useradd anna
+echo anna:of-the-host | chpasswd
+echo '{"pam": "anna", "password": "of-the-host"}' | domus-login | grep -q '"ok":true'
+echo '{"pam": "anna", "password": "wrong"}' | domus-login | grep -q '"ok":false'
+dpkg --purge domus-web
 domus guest install tally --image /root/tally.raw --os generic --memory 32M --disk-size 16M --format raw --bridge none --password-file /root/password
 counts
 if apt-get remove -y domus; then exit 1; fi
@@ -71,7 +80,7 @@ def test_from_installation_over_a_guest_to_purge(place, build):
     root = place / "root"
     for old in ("usr/share/man/man8/domus.8", "usr/bin/domus"):
         (root / old).write_text("of make install")
-    sh(place, "apt-get install -y domus-agent; getent group domus", online=True)
+    sh(place, "apt-get install -y domus-agent domus-web; getent group domus; test -s /etc/pam.d/domus", online=True)
     assert sh(place, "domus --version; domus-agentd --version").split()[1::2] == [debroot.version(place / "deb")] * 2
     assert [page.name for page in root.glob("usr/share/man/man8/domus.8*")] == ["domus.8.gz"]
     assert not list(root.glob("etc/systemd/system/*/domus*"))
@@ -81,6 +90,8 @@ def test_from_installation_over_a_guest_to_purge(place, build):
     assert "since guests run on this host: tally" in sh(place, GUEST)
 
     assert "/var/lib/domus is kept" in sh(place, "dpkg --purge domus-agent; test -s /var/lib/domus/ledger.db")
+    (root / "var/lib/domus/uploads/anna").mkdir(parents=True)
+    (root / "var/lib/domus/uploads/anna/old.iso").touch()
     asked = sh(place, "dpkg -i domus-agent_*.deb; touch /var/lib/domus/disk.raw; echo yes | DEBIAN_FRONTEND=teletype dpkg --purge domus-agent domus")
     assert "Delete this host's ledger" in asked
     assert sh(place, "find /etc /usr /var/lib/domus/* -path '*domus*' ! -name domus.list").split() == ["/var/lib/domus/disk.raw"]
@@ -89,6 +100,11 @@ def test_from_installation_over_a_guest_to_purge(place, build):
 def test_the_resource_agents_describe_themselves(place):
     said = sh(place, "dpkg -x domus-resource-agents_*.deb /run/x; for a in guest node; do /run/x/usr/lib/ocf/resource.d/domus/$a meta-data; done")
     assert said.count("</resource-agent>") == 2
+
+
+def test_the_web_server_is_confined():
+    """The threshold is in tenths: systemd calls anything below 5.0 OK."""
+    run("systemd-analyze", "security", "--offline=true", "--threshold=20", "packaging/systemd/domus-webd.service")
 
 
 def test_lintian_has_no_error_and_no_warning(lintian):
