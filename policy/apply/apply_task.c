@@ -100,6 +100,14 @@ static bool made_volume(const struct task *t, const struct task_object *o)
 	return false;
 }
 
+static int refuse_claimed(const struct task *t, const struct task_object *o, struct err *ret_err)
+{
+	return err_set(ret_err, -EBUSY,
+		       "%s %s is being changed by task %s (%s, by %s); see `domus task show %s`",
+		       object_type_text(o->type), object_name(o).text, NUM(t->id),
+		       task_kind_text(t->kind), t->actor.name, NUM(t->id));
+}
+
 static int check_unclaimed(const struct model *m, const struct task_object *o, uint64_t but,
 			   struct err *ret_err)
 {
@@ -108,11 +116,7 @@ static int check_unclaimed(const struct model *m, const struct task_object *o, u
 	vec_each(t, &m->tasks)
 		if (t->id != but && t->node && t->state == TASK_RUNNING &&
 		    (task_has_object(t, o) || made_volume(t, o)))
-			return err_set(ret_err, -EBUSY,
-				       "%s %s is being changed by task %s (%s, by %s); see `domus "
-				       "task show %s`",
-				       object_type_text(o->type), object_name(o).text, NUM(t->id),
-				       task_kind_text(t->kind), t->actor.name, NUM(t->id));
+			return refuse_claimed(t, o, ret_err);
 	return 0;
 }
 
@@ -134,13 +138,43 @@ static struct task_object object_of(const struct command *c)
 	return o;
 }
 
+static int check_not_restoring(const struct model *m, const char *guest, struct err *ret_err)
+{
+	struct task_object o = { .type = OBJECT_GUEST };
+	const struct task *t;
+
+	STRCPY(o.name, guest);
+	vec_each(t, &m->tasks)
+		if (t->kind == TASK_RESTORE && t->state == TASK_RUNNING && task_has_object(t, &o))
+			return refuse_claimed(t, &o, ret_err);
+	return 0;
+}
+
+/*
+ * A start or a rename would fail a restore at its very end. Pacemaker's start is let through,
+ * since it may be a failover.
+ */
+static int check_spares_restores(const struct model *m, const struct command *c,
+				 struct err *ret_err)
+{
+	const struct guest *g;
+
+	if (c->kind == CMD_GUEST_RENAME && c->guest)
+		return check_not_restoring(m, c->name, ret_err)
+			       ?: check_not_restoring(m, c->guest->name, ret_err);
+	if (c->kind != CMD_GUEST_WANT || c->desired != DESIRED_RUNNING)
+		return 0;
+	g = model_guest(m, c->name);
+	return g && g->desired != DESIRED_STOPPED ? 0 : check_not_restoring(m, c->name, ret_err);
+}
+
 int tasks_check(const struct model *m, const struct command *c, struct err *ret_err)
 {
 	const struct task *t = c->by_task ? task_find(m, c->by_task) : NULL;
 	struct task_object o;
 
 	if (!c->by_task)
-		return 0;
+		return check_spares_restores(m, c, ret_err);
 	if (!t || !t->node || t->state != TASK_RUNNING)
 		return err_set(ret_err, -ESTALE, "task %s has ended", NUM(c->by_task));
 	o = object_of(c);

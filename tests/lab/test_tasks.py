@@ -93,6 +93,21 @@ def test_the_leftovers_of_a_lost_node_wait_for_its_proof(cluster, gold):
     assert belongings(cluster) == before
 
 
+def test_a_restore_refuses_a_start_and_a_rename(cluster, gold):
+    nas = cluster.lab.folder / "srv/nas"
+    nas.mkdir()
+    cluster.ask("guest", "clone", "gold", "copy")
+    cluster.ask("backup", "create", "copy", "--to", "/srv/nas")
+    with held(next(nas.rglob("disk1.qcow2"))):
+        restore = begin(cluster.node("n1"), "backup", "restore", "copy")
+        (task,) = wait_for(lambda: [task for task in open_tasks(cluster) if task["object"]], 30, "no restore", 0.02)
+        for words in (("start", "copy"), ("rename", "copy", "other")):
+            refused = refusal(lambda: domus(cluster.node("n2"), "guest", *words))
+            assert refused.status == REFUSED and f"task {task['id']} (restore, by root)" in refused.text
+    errors = restore.communicate(timeout=90)[1]
+    assert restore.returncode == 0, errors
+
+
 def test_many_at_once(cluster):
     """A submission can be applied together with other entries, before its agent hears the outcome."""
     clones = [begin(cluster.node(f"n{number % 2 + 1}"), "guest", "clone", "none", f"many{number}") for number in range(24)]

@@ -250,6 +250,35 @@ static void test_the_second_task_is_refused(void **state)
 	arena_free(a);
 }
 
+static void test_a_restore_refuses_starts_and_renames(void **state)
+{
+	struct arena *a = begin();
+	uint64_t task;
+
+	(void)state;
+	APPLY(a, .kind = CMD_GUEST_DEFINE, .guest = with("web", "old"));
+	APPLY(a, .kind = CMD_TASK_SUBMIT, PERSON, .detail = "restore", .node = 1,
+	      .incarnation = arena_life(a, 1));
+	task = a->m->index;
+	APPLY(a, .kind = CMD_TASK_CLAIM, .by_task = task, .detail = "guest", .name = "web");
+	assert_int_equal(
+		TRY(a, .kind = CMD_GUEST_WANT, PERSON, .name = "web", .desired = DESIRED_RUNNING),
+		-EBUSY);
+	assert_non_null(strstr(a->err.text, SAY("task ", NUM(task), " (restore, by ann)")));
+	assert_int_equal(TRY(a, .kind = CMD_GUEST_RENAME, PERSON, .name = "web",
+			     .guest = with("www", "old")),
+			 -EBUSY);
+	assert_non_null(strstr(a->err.text, "(restore, by ann)"));
+	assert_int_equal(TRY(a, .kind = CMD_GUEST_RENAME, PERSON, .name = "www",
+			     .guest = with("web", "old")),
+			 -EBUSY);
+	APPLY(a, .kind = CMD_GUEST_WANT, PERSON, .name = "web", .desired = DESIRED_STOPPED);
+	arena_run(a, "other", 64, 1);
+	lose(a, task);
+	APPLY(a, .kind = CMD_GUEST_WANT, PERSON, .name = "web", .desired = DESIRED_RUNNING);
+	arena_free(a);
+}
+
 static void test_records_are_bounded(void **state)
 {
 	struct arena *a = begin();
@@ -301,6 +330,7 @@ int main(void)
 		cmocka_unit_test(test_a_delete_is_all_or_nothing),
 		cmocka_unit_test(test_a_lost_node_needs_its_proof),
 		cmocka_unit_test(test_the_second_task_is_refused),
+		cmocka_unit_test(test_a_restore_refuses_starts_and_renames),
 		cmocka_unit_test(test_records_are_bounded),
 		cmocka_unit_test(test_migrations_and_drains_are_tracked),
 	};

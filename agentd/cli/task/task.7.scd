@@ -76,7 +76,8 @@ After *ledger force* or *ledger import* nothing is deleted, since a guest may ha
 # TWO TASKS AT ONCE
 
 Two tasks never change the same guest, template or volume, and only one *apply* or *cluster restore* runs at a time. The second is refused with exit code 4, and names the first.
-Other commands are not held back. If one starts, renames or changes a guest that is being restored, the restore fails at its end, and changes nothing.
+During a *backup restore*, *guest start* and *guest rename* of its guest are refused in the same way.
+Other commands are not held back. If one changes that guest, or Pacemaker starts it, the restore fails at its end, and changes nothing.
 No task delays a failover. *node drain* and *node shutdown* warn of a node's tasks, and *cluster update* waits for them.
 
 # LIMITS
