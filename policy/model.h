@@ -306,6 +306,7 @@ struct guest {
 	enum recovery_state recovery;
 	char group[MODEL_NAME_MAX];	/* whose users may see it; "": none. Since level 9 */
 	uint64_t grouped;		/* index since which it has had this group and this name */
+	int64_t grouped_us;		/* time since which it has had this group */
 	struct sent_definition *sent;	/* owned; NULL: none. Since level 9 */
 	VEC(struct reason) reasons;	/* the newest last */
 };

@@ -59,9 +59,9 @@ static void move_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_object_end(j);
 }
 
-static void last_move_json(const struct model *m, const struct last_move *last, struct jsonw *j)
+static void last_move_json(const struct model *m, const struct last_move *last, int64_t since_us, struct jsonw *j)
 {
-	if (!last->index) {
+	if (!last->index || last->time_us < since_us) {
 		jsonw_null(j);
 		return;
 	}
@@ -137,12 +137,14 @@ static void volumes_json(const struct model *m, const struct guest *g, struct js
 	jsonw_array_end(j);
 }
 
-static void failures_json(const struct model *m, const struct guest *g, struct jsonw *j)
+static void failures_json(const struct model *m, const struct guest *g, int64_t since_us, struct jsonw *j)
 {
 	const struct failure *f;
 
 	jsonw_array(j);
 	vec_each(f, &g->failures) {
+		if (f->time_us < since_us)
+			continue;
 		jsonw_object(j);
 		api_node_json(j, "node", m, f->node);
 		jsonw_kv_bool(j, "start", f->start);
@@ -261,6 +263,7 @@ static void machine_json(const struct model *m, const struct guest *g, struct js
 static void whole_json(struct api *api, const struct peer *peer, const struct guest *g, struct jsonw *j)
 {
 	const struct model *m = engine_model(api->engine);
+	int64_t since_us = rights_are_limited(peer) ? g->grouped_us : 0;
 
 	jsonw_object(j);
 	brief_json(api, peer, g, j);
@@ -269,11 +272,11 @@ static void whole_json(struct api *api, const struct peer *peer, const struct gu
 	jsonw_kv_u64(j, "epoch", g->owner.epoch);
 	api_facts_json(j, &g->facts);
 	jsonw_key(j, "failures");
-	failures_json(m, g, j);
+	failures_json(m, g, since_us, j);
 	api_node_json(j, "home", m, g->home);
 	api_info_json(api, g, j);
 	jsonw_key(j, "last_move");
-	last_move_json(m, &g->last_move, j);
+	last_move_json(m, &g->last_move, since_us, j);
 	machine_json(m, g, j);
 	jsonw_kv_u64(j, "operation", g->operation);
 	api_reasons_json(j, m, peer, g);

@@ -77,6 +77,15 @@ static void page_add(struct page *p, struct history_series series)
 		vec_push(&p->series, series);
 }
 
+static void add_guest(struct page *p, const struct guest *g)
+{
+	struct history_series series = series_of_guest(g);
+
+	if (rights_are_limited(&p->call->peer))
+		series.since_s = howmany(g->grouped_us, US_PER_S);
+	page_add(p, series);
+}
+
 static void add_guests(const struct model *m, struct page *p)
 {
 	struct map_iter it = { 0 };
@@ -84,7 +93,7 @@ static void add_guests(const struct model *m, struct page *p)
 
 	while ((g = map_next(m->guests, &it)))
 		if (rights_see_guest(&p->call->peer, g))
-			page_add(p, series_of_guest(g));
+			add_guest(p, g);
 }
 
 static void add_nodes(const struct model *m, struct page *p)
@@ -182,6 +191,6 @@ void api_guest_history(void *ctx, struct call *call)
 
 	if (!g || !page_begin(ctx, call, &page))
 		return;
-	page_add(&page, series_of_guest(g));
+	add_guest(&page, g);
 	read_page(ctx, call, &page);
 }

@@ -46,7 +46,7 @@ static void add_sample(const struct query *q, uint64_t slot, const struct sample
 {
 	struct wanted *one = map_get_u64(q->by_key, s->series);
 
-	if (!one)
+	if (!one || slot * q->step_s < one->series.since_s)
 		return;
 	for (enum metric m = 0; m < METRIC_MAX; m++)
 		if (sample_has(s, m) &&

@@ -85,6 +85,7 @@ void history_series_out(const struct history_series *s, struct buf *out)
 	wire_put_u64(out, s->key);
 	wire_put_str(out, s->kind);
 	wire_put_str(out, s->name);
+	wire_put_u64(out, s->since_s);
 }
 
 bool history_series_in(struct wire *w, struct history_series *ret)
@@ -94,5 +95,6 @@ bool history_series_in(struct wire *w, struct history_series *ret)
 	ret->key = wire_u64(w);
 	wire_str(w, ret->kind, sizeof(ret->kind));
 	wire_str(w, ret->name, sizeof(ret->name));
+	ret->since_s = wire_u64(w);
 	return !w->failed;
 }

@@ -54,6 +54,7 @@ struct history_part {
 struct history_series {
 	uint64_t key;
 	char kind[8], name[64];
+	uint64_t since_s; /* a query leaves out the slots that begin earlier */
 };
 
 /* Each _in is false, and has set w->failed, if what it reads is malformed or out of range. */

@@ -208,6 +208,7 @@ static const struct field guest_rows[] = {
 	ROW(240, U32, guest, frozen_on, .since = 7),
 	TEXT(56, guest, group, .since = 9),
 	ROW(57, U64, guest, grouped, .since = 9),
+	ROW(59, I64, guest, grouped_us, .since = 9),
 	ROW(102, BOOL, guest, guest_agent, .since = 4),
 	ROW(160, U32, guest, home, .since = 5),
 	TEXT(245, guest, hypervisor, .since = 9),

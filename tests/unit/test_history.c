@@ -23,6 +23,7 @@ struct fixture {
 	struct buf body, out;
 	struct err err;
 	json_t *answer;
+	uint64_t visible_s;
 };
 
 static void begin(struct fixture *f)
@@ -70,7 +71,7 @@ static int query(struct fixture *f, uint64_t since_s, uint32_t points)
 	int status;
 
 	history_range_out(&range, &f->body);
-	history_series_out(&(struct history_series){ 1, "guest", "web1" }, &f->body);
+	history_series_out(&(struct history_series){ 1, "guest", "web1", f->visible_s }, &f->body);
 	status = serve(f, HISTORY_QUERY);
 	json_decref(f->answer);
 	f->answer = json_loads(buf_cstr(&f->out), 0, NULL);
@@ -121,6 +122,12 @@ static void test_gaps_means_and_peaks(void **state)
 		query(&f, NOW_S - days * DAY_S, HISTORY_POINTS_MAX);
 		assert_int_equal(json_integer_value(cpu(&f, "mean")), 157);
 	}
+	f.visible_s = NOW_S - 119;
+	query(&f, NOW_S - 240, 100);
+	assert_values(&f, "[null,null,null,100]");
+	assert_int_equal(json_integer_value(cpu(&f, "peak")), 100);
+	query(&f, NOW_S - 7 * DAY_S, 100);
+	assert_null(cpu(&f, "mean"));
 }
 
 static void test_ranges(void **state)

@@ -173,6 +173,25 @@ static void test_own_guests_are_shown(void **state)
 	end(f);
 }
 
+static void test_the_time_before_the_group_is_hidden(void **state)
+{
+	(void)state;
+	for (int is_limited = 0; is_limited <= 1; is_limited++) {
+		struct fixture *f = begin(is_limited ? "limited" : "viewer", ROLE_NONE);
+		struct guest *g = model_guest(f->engine.model, "ours");
+
+		g->last_move = (struct last_move){ .index = 1, .time_us = 7001 };
+		vec_push(&g->failures, ((struct failure){ .node = 1, .time_us = 7002 }));
+		g->grouped_us = 7003;
+		vec_push(&g->failures, ((struct failure){ .node = 1, .time_us = 7004 }));
+		try_method(f, METHOD_GUEST_SHOW, "ours");
+		assert_int_equal(has(f, ":7001"), !is_limited);
+		assert_int_equal(has(f, ":7002"), !is_limited);
+		assert_true(has(f, ":7004"));
+		end(f);
+	}
+}
+
 static void ask_with_token(struct fixture *f, const char *method, const char *params)
 {
 	send(f, SAY("{\"method\":\"", method, "\",\"token\":\"", SECRET, "\",\"params\":", params,
@@ -275,6 +294,7 @@ int main(void)
 		cmocka_unit_test(test_matrix),
 		cmocka_unit_test(test_another_groups_guest),
 		cmocka_unit_test(test_own_guests_are_shown),
+		cmocka_unit_test(test_the_time_before_the_group_is_hidden),
 		cmocka_unit_test(test_a_token_has_no_more_than_its_user),
 		cmocka_unit_test(test_an_admin_names_no_path),
 		cmocka_unit_test(test_an_admin_restores_no_kernel),
