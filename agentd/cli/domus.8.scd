@@ -40,6 +40,7 @@ Options may appear anywhere after _COMMAND_.
 	Times are microseconds since 1970, UTC.
 	After a failure without a result, it prints {"error": {"code", "message"}} on one line. The codes are stable, and *domus-api*(7) lists them.
 	The message is also on standard error. *setup*, and a failure of ssh, print only that.
+	Ctrl-C during a task or the wait for a request is such a failure. Its code is _unknown_ if the work may go on.
 
 *--current*
 	For commands that list or show: wait until the result includes every change that any node had acknowledged before the query.

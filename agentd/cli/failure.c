@@ -22,14 +22,34 @@ void failure_note_result(struct failure *f, const FILE *out)
 		f->has_result = true;
 }
 
-void failure_print(const struct failure *f)
+void failure_out(const struct failure *f, struct buf *out)
 {
+	_cleanup_(mem_freep) char *text = NULL;
 	json_auto_t *object = NULL;
 
 	if (f->has_result || f->code == REPLY_OK)
 		return;
 	object = json_pack("{s:{s:s, s:o?}}", "error", "code", reply_code_text(f->code), "message",
 			   json_string(f->message.data));
-	json_dumpf(object, f->out, JSON_SORT_KEYS | JSON_ENSURE_ASCII);
-	fputc('\n', f->out);
+	text = json_dumps(object, JSON_SORT_KEYS | JSON_ENSURE_ASCII);
+	buf_printf(out, "%s\n", text ?: "");
+}
+
+void failure_print(const struct failure *f)
+{
+	_cleanup_(buf_free) struct buf line = { 0 };
+
+	failure_out(f, &line);
+	fputs(buf_cstr(&line), f->out);
+}
+
+void failure_print_interrupted(struct failure *f)
+{
+	if (!f)
+		return;
+	if (f->code == REPLY_OK)
+		failure_add(f, REPLY_UNKNOWN, "interrupted; see `domus task list` for the outcome");
+	failure_print(f);
+	fflush(f->out);
+	f->has_result = true;
 }

@@ -24,4 +24,10 @@ void failure_note_result(struct failure *f, const FILE *out);
 /* Prints {"error": {code, message}} on one line, unless there is a result or no error. Blocks. */
 void failure_print(const struct failure *f);
 
+/* Appends that line, if there is one. */
+void failure_out(const struct failure *f, struct buf *out);
+
+/* failure_print for a run that a signal is about to end; with no error yet, that is the error. Accepts NULL. */
+void failure_print_interrupted(struct failure *f);
+
 #endif

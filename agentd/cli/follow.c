@@ -3,6 +3,7 @@
 #include "follow.h"
 
 #include "base/mem.h"
+#include "failure.h"
 #include "text.h"
 
 #include <signal.h>
@@ -133,14 +134,30 @@ static int follow_to_end(struct follow *f, struct reply *ret)
 			 buf_cstr(&text));
 }
 
-static char last_words[160]; /* of the signal handler */
+#define STOPPED "stopped waiting; the request still stands"
+
+static char last_words[160], last_json[160]; /* of the signal handler */
 
 static void interrupted(int number)
 {
-	ssize_t written = write(STDERR_FILENO, last_words, strlen(last_words));
+	ssize_t words = write(STDERR_FILENO, last_words, strlen(last_words));
+	ssize_t json = write(STDOUT_FILENO, last_json, strlen(last_json));
 
-	(void)written;
+	(void)words, (void)json;
 	raise(number);
+}
+
+static void prepare_last_json(const struct cli *cli)
+{
+	_cleanup_(buf_free) struct buf line = { 0 };
+	struct failure stopped = { 0 };
+
+	if (cli_flag(cli, OPT_JSON) && cli->failure && cli->failure->out == stdout &&
+	    !cli->failure->has_result)
+		failure_add(&stopped, REPLY_UNKNOWN, STOPPED);
+	failure_out(&stopped, &line);
+	STRCPY(last_json, buf_cstr(&line));
+	buf_free(&stopped.message);
 }
 
 int follow(struct follow *f, struct reply *ret)
@@ -151,9 +168,9 @@ int follow(struct follow *f, struct reply *ret)
 
 	if (sigaction(SIGINT, NULL, &before) < 0 || before.sa_handler != SIG_DFL)
 		return follow_to_end(f, ret);
-	snprintf(last_words, sizeof(last_words),
-		 "\ndomus: stopped waiting; the request still stands%s%s\n",
+	snprintf(last_words, sizeof(last_words), "\ndomus: " STOPPED "%s%s\n",
 		 f->cancel ? "; to cancel it, run the command with " : "", f->cancel ?: "");
+	prepare_last_json(f->cli);
 	sigaction(SIGINT, &mine, NULL);
 	r = follow_to_end(f, ret);
 	sigaction(SIGINT, &before, NULL);

@@ -5,6 +5,7 @@
 
 #include "cli/guest/definition.h"
 #include "cli/task/task.h"
+#include "failure.h"
 #include "upload.h"
 
 #include <signal.h>
@@ -55,10 +56,18 @@ void made_hold_for_cancel(struct cli *cli)
 	sigprocmask(SIG_UNBLOCK, &hangup, NULL);
 }
 
+/* A worker's follower prints the error itself. */
+static void admit_endings(struct cli *cli)
+{
+	if (made_interrupted() && cli_flag(cli, OPT_JSON) && !cli->io->worker)
+		failure_print_interrupted(cli->failure);
+	mask_endings(SIG_UNBLOCK);
+}
+
 void made_release(struct cli *cli)
 {
 	if (!--cli->n_made)
-		mask_endings(SIG_UNBLOCK);
+		admit_endings(cli);
 }
 
 static enum verdict made_look(struct follow *f, const struct reply *r, struct buf *text)
@@ -190,6 +199,6 @@ int made_end(struct cli *cli, made_volumes *made, int exit_code)
 	if (!cli->n_made && !exit_code)
 		exit_code = task_keep(cli);
 	if (!cli->n_made)
-		mask_endings(SIG_UNBLOCK);
+		admit_endings(cli);
 	return exit_code;
 }

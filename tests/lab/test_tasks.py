@@ -8,6 +8,7 @@ import os
 import pty
 import re
 import signal
+from pathlib import Path
 
 import pytest
 
@@ -60,18 +61,32 @@ def test_a_hang_up_detaches(cluster, gold):
                                                 ("task", "lost", 1), ("agent", "lost", None)])
 def test_an_interrupted_task_leaves_nothing(cluster, gold, way, state, status):
     node, before = cluster.node("n2"), belongings(cluster)
-    with held(gold), begin(node, "guest", "clone", "gold", "copy") as clone:
+    with held(gold), begin(node, "guest", "clone", "gold", "copy", "--json") as clone:
         task = at_second_disk(cluster)
         strike(cluster, node, clone, way)
         wait_for(lambda: (shown := cluster.ask("task", "show", task))["cancelled_by"] or shown["state"] == "lost", 30, "it runs on", 0.02)
-        errors = clone.communicate(timeout=90)[1]
+        output, errors = clone.communicate(timeout=90)
     assert clone.returncode == status if status else clone.returncode > 0
-    assert f"task {task}" in errors
+    assert f"task {task}" in errors and f"task {task}" in json.loads(output)["error"]["message"]
     cluster.settle()
     assert cluster.ask("task", "show", task)["state"] == state
     domus(node, "guest", "clone", "gold", "copy")
     domus(node, "guest", "delete", "copy", "--disks")
     assert belongings(cluster) == before
+
+
+def catches_ctrl_c(process):
+    caught = re.search(r"^SigCgt:\s(\w+)", Path(f"/proc/{process.pid}/status").read_text(), re.M)[1]
+    return int(caught, 16) & 1 << (signal.SIGINT - 1)
+
+
+@pytest.mark.parametrize("command, code", [("volume clone {} twin", "unknown"), ("backup create gold --to /srv/domus", "failed")])
+def test_ctrl_c_in_a_wait_is_an_error_in_json(cluster, gold, command, code):
+    with held(gold), begin(cluster.node("n1"), *command.format(gold.stem).split(), "--json") as waiting:
+        wait_for(lambda: open_tasks(cluster) and catches_ctrl_c(waiting), 30, "it does not wait", 0.02)
+        waiting.send_signal(signal.SIGINT)
+        output = waiting.communicate(timeout=30)[0]
+    assert (waiting.returncode, json.loads(output)["error"]["code"]) == (-signal.SIGINT, code)
 
 
 def test_the_leftovers_of_a_lost_node_wait_for_its_proof(cluster, gold):

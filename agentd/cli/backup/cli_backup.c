@@ -40,6 +40,15 @@ static int run_cancel(struct cli *cli)
 			 "cancelled the backup");
 }
 
+/* With --json the command's output is its error, and not the result of this request. */
+static void cancel_interrupted(struct cli *cli)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+
+	if (cli_call(cli, METHOD_BACKUP_CANCEL, json_pack("{s:s}", "name", cli->args[0]), &r) == 0)
+		cli_say(cli, "cancelled the backup");
+}
+
 static int await(struct cli *cli, uint64_t since)
 {
 	struct follow f = { .cli = cli,
@@ -56,7 +65,7 @@ static int await(struct cli *cli, uint64_t since)
 	const json_t *b = json_object_get(r.result, "backups");
 
 	if (ret && made_interrupted())
-		run_cancel(cli);
+		cancel_interrupted(cli);
 	else if (ret == 0 && cli_flag(cli, OPT_JSON))
 		cli_print_json(cli, &r, b);
 	else if (ret == 0)

@@ -62,6 +62,8 @@ void follower_close(struct follower *f)
 	close(f->signals);
 	buf_free(&f->held);
 	if (f->signal) {
+		if (cli_flag(f->cli, OPT_JSON))
+			failure_print_interrupted(f->cli->failure);
 		fflush(f->cli->io->out);
 		raise(f->signal);
 	}
