@@ -13,6 +13,7 @@ import pytest
 from clusterkit import REFUSED, refusal
 from labkit import domus, guest_spec, wait_for
 from taskkit import belongings
+from test_reach import VIEWER
 
 DENIED = 8
 KEY = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA lab\n"
@@ -39,6 +40,11 @@ def run(node, account, command, status=0, env=(), stdin=None):
     return done.stdout + done.stderr
 
 
+def attach(node, account, command):
+    return subprocess.Popen(node.command(*as_account(account, "guest", *command.split())), env=node.environment(),
+                            stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE)
+
+
 def audit(node, *words):
     return [(record["user"], record["method"], record["params"].get("name"), record["outcome"]) for record in domus(node, "audit", *words)]
 
@@ -60,18 +66,39 @@ def test_a_colleague_gets_one_guest(cluster):
     assert refusal(lambda: domus(n1, "user", "set", "games", "groups=")).status == 2
     assert refusal(lambda: domus(n1, "user", "set", "games", "role=operator")).status == REFUSED
 
-    with subprocess.Popen(n1.command(*as_account("games", "guest", "console", "web1")), env=n1.environment(), stdin=subprocess.PIPE,
-                          stdout=subprocess.PIPE) as console:
+    with attach(n1, "games", "console web1") as console:
         console.stdin.write(b"\n")
         console.stdin.flush()
         assert console.stdout.read(1)
         domus(n2, "guest", "group", "web1", "none")
-        console.wait(30)
+        assert console.wait(30) == DENIED and b"web1 was revoked" in console.stderr.read()
     records = audit(n2, "--user", "games")
     for record in (("login", None, "denied"), ("login", None, "ok"), ("guest.pause", "web1", "ok"), ("guest.start", "bank", "not-found"),
                    ("guest.console", "web1", "ok"), ("user.set", "games", "denied")):
         assert ("games", *record) in records
     assert "(by games on n1)" in n2.exec("domus", "events", "--guest", "web1").stdout
+
+
+def test_a_user_sees_a_screen(cluster):
+    n1 = cluster.node("n1")
+    viewer = ("setpriv", "--reuid", "lp", "/usr/bin/python3", "-c", VIEWER)
+    domus(n1, "guest", "create", "-", "--on", "n1", stdin=json.dumps({"name": "desk", "memory_mib": 32}))
+    domus(n1, "user", "create", "lp", "role=user", "unix=true")
+    with attach(n1, "lp", "vnc desk") as vnc:
+        assert b"127.0.0.1:5900" in vnc.stdout.readline()
+        for _ in range(2):
+            assert "desk" in n1.exec(*viewer).stdout
+    assert vnc.returncode == 0
+    with attach(n1, "lp", "vnc desk -") as vnc:
+        assert vnc.stdout.read(3) == b"RFB"
+        domus(n1, "user", "set", "lp", "role=viewer")
+        assert vnc.wait(30) == DENIED and b"desk was revoked" in vnc.stderr.read()
+    run(n1, "lp", "guest vnc desk -", DENIED)
+    domus(n1, "user", "set", "lp", "role=user")
+    with attach(n1, "lp", "vnc desk -") as vnc:
+        assert vnc.stdout.read(3) == b"RFB"
+        domus(n1, "guest", "destroy", "desk")
+        assert vnc.wait(30) == 0
 
 
 def test_a_token(cluster, files):

@@ -84,16 +84,16 @@ static int choose_port(struct cli *cli, json_t *place, const char *port)
 
 static int attach(struct cli *cli, const json_t *place, const char *port)
 {
-	int s, ret;
+	struct reach_socket s;
+	int ret;
 
 	if (!cli_bool(place, "here"))
 		return reach_run(cli, cli_str(place, "node"), port, fileno(cli->io->in), fileno(cli->io->out));
 	ret = reach_connect(cli, cli_str(place, "path"), &s);
 	if (ret)
 		return ret;
-	talk(cli, s);
-	close(s);
-	return 0;
+	talk(cli, s.fd);
+	return reach_close(cli, s);
 }
 
 int guest_console(struct cli *cli)

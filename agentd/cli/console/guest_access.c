@@ -5,6 +5,7 @@
 #include "spec/spec.h"
 
 #include <fcntl.h>
+#include <poll.h>
 #include <signal.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
@@ -32,7 +33,7 @@ int reach_find_screen(struct cli *cli, struct reply *ret)
 }
 
 /* The agent's copy of the socket does not block, and shares that with this one. */
-static int ask_agent_to_connect(struct cli *cli, int *ret_fd)
+static int ask_agent_to_connect(struct cli *cli, struct reach_socket *ret_socket)
 {
 	_cleanup_(reply_clear) struct reply r = { 0 };
 	char what[16] = "vnc";
@@ -44,15 +45,15 @@ static int ask_agent_to_connect(struct cli *cli, int *ret_fd)
 		       json_pack("{s:s, s:s}", "name", cli->args[0], "open", what), &r);
 	if (ret)
 		return ret;
-	*ret_fd = cli->client.ops->take_fd(cli->client.ctx);
-	if (fcntl(*ret_fd, F_SETFL, 0) < 0)
+	*ret_socket = (struct reach_socket){ cli->client.ops->take_fd(cli->client.ctx), true };
+	if (fcntl(ret_socket->fd, F_SETFL, 0) < 0)
 		return cli_error(cli, 1,
 				 "guest %s %s: it has left this node; run the command again",
 				 cli->verb->name, cli->args[0]);
 	return 0;
 }
 
-int reach_connect(struct cli *cli, const char *path, int *ret_fd)
+int reach_connect(struct cli *cli, const char *path, struct reach_socket *ret)
 {
 	const char *verb = cli->verb->name, *guest = cli->args[0];
 	struct sockaddr_un a = { .sun_family = AF_UNIX };
@@ -62,14 +63,14 @@ int reach_connect(struct cli *cli, const char *path, int *ret_fd)
 		return cli_error(cli, 1, "guest %s %s: path too long: %s", verb, guest, path);
 	s = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
 	if (s >= 0 && connect(s, (struct sockaddr *)&a, sizeof(a)) == 0) {
-		*ret_fd = s;
+		*ret = (struct reach_socket){ .fd = s };
 		return 0;
 	}
 	failure = errno;
 	if (s >= 0)
 		close(s);
 	if (failure == EACCES && cli->connected && cli->client.ops->take_fd)
-		return ask_agent_to_connect(cli, ret_fd);
+		return ask_agent_to_connect(cli, ret);
 	if (failure == EACCES)
 		return cli_error(cli, reply_exit_code(REPLY_DENIED),
 				 "guest %s %s: permission denied: become root or join the "
@@ -77,6 +78,23 @@ int reach_connect(struct cli *cli, const char *path, int *ret_fd)
 				 verb, guest);
 	return cli_error(cli, 1, "guest %s %s: %s: %s%s", verb, guest, path, strerror(failure),
 			 failure == EAGAIN ? "; is someone else connected?" : "");
+}
+
+/* A socket that was cut looks like that of a guest that has stopped, so the agent is asked. */
+int reach_close(struct cli *cli, struct reach_socket s)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	bool has_hung_up = poll(&(struct pollfd){ s.fd, POLLRDHUP, 0 }, 1, 0) > 0;
+
+	close(s.fd);
+	if (s.is_lent && has_hung_up)
+		cli_try(cli, METHOD_GUEST_CONSOLE, json_pack("{s:s}", "name", cli->args[0]), &r);
+	if (r.code != REPLY_DENIED && r.code != REPLY_NOT_FOUND)
+		return 0;
+	return cli_fail(
+		cli, REPLY_DENIED,
+		"guest %s: disconnected, since your access to %s was revoked or has expired",
+		cli->verb->name, cli->args[0]);
 }
 
 static int send_there(struct cli *cli, const char *node, const char *why)

@@ -13,7 +13,16 @@
 int reach_find(struct cli *cli, struct reply *ret);
 /* The same, but a guest on this node must have a screen. */
 int reach_find_screen(struct cli *cli, struct reply *ret);
-int reach_connect(struct cli *cli, const char *path, int *ret_fd);
+
+struct reach_socket {
+	int fd;
+	bool is_lent; /* by the agent, which cuts it when the caller's right ends */
+};
+
+/* reach_close must follow a success. */
+int reach_connect(struct cli *cli, const char *path, struct reach_socket *ret);
+/* Fails if the session has ended because the caller has lost the right to it. */
+int reach_close(struct cli *cli, struct reach_socket s);
 
 /*
  * Starts the present verb for the guest on @node, with the argument @more if that is not NULL. @in

@@ -62,7 +62,8 @@ static int show_by_ssh(struct cli *cli, const char *node, struct viewer *v)
 static int show(struct cli *cli, struct viewer *v)
 {
 	_cleanup_(reply_clear) struct reply r = { 0 };
-	int screen, ret = reach_find_screen(cli, &r);
+	struct reach_socket screen;
+	int ret = reach_find_screen(cli, &r);
 
 	if (ret)
 		return ret;
@@ -71,9 +72,8 @@ static int show(struct cli *cli, struct viewer *v)
 	ret = reach_connect(cli, cli_str(r.result, "vnc"), &screen);
 	if (ret)
 		return ret;
-	relay(v, screen);
-	close(screen);
-	return 0;
+	relay(v, screen.fd);
+	return reach_close(cli, screen);
 }
 
 /*
