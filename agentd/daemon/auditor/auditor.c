@@ -6,6 +6,7 @@
 #include "base/log.h"
 #include "base/mem.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -25,6 +26,7 @@ struct auditor {
 	struct auditor_conf conf;
 	struct side_calls calls;
 	struct buf unstored;
+	uint64_t dropped; /* records that found @unstored full, and are not logged yet */
 	unsigned copies;
 	VEC(struct query) queries;
 	struct child *child;
@@ -68,6 +70,15 @@ static void ended(void *ctx, const struct child_end *end)
 	run_later(a);
 }
 
+static void log_dropped(struct auditor *a)
+{
+	if (a->dropped)
+		log_warning("%" PRIu64 " audit records were not stored on this node; see the "
+				       "journals of the nodes that made them",
+			    a->dropped);
+	a->dropped = 0;
+}
+
 static void run(void *ctx)
 {
 	struct auditor *a = ctx;
@@ -77,6 +88,7 @@ static void run(void *ctx)
 	const struct child_spec spec = { .argv = argv, .input = lines, .deadline_us = DEADLINE_US };
 	struct err err;
 
+	log_dropped(a);
 	a->copies = 0;
 	a->answers = a->queries.n;
 	if (a->conf.children.ops->spawn(a->conf.children.ctx, &spec, ended, a, &a->child, &err) < 0)
@@ -85,8 +97,13 @@ static void run(void *ctx)
 
 static void keep(struct auditor *a, const char *record, size_t len)
 {
-	if (a->unstored.len >= UNSTORED_MAX)
+	if (a->unstored.len >= UNSTORED_MAX) {
+		if (!a->dropped++)
+			log_warning("dropping audit records, since 4 MiB wait for the disk");
+		err_set(&a->problem, -ENOBUFS,
+			"%" PRIu64 " were dropped, since 4 MiB wait for the disk", a->dropped);
 		return;
+	}
 	buf_add(&a->unstored, record, len);
 	buf_char(&a->unstored, '\n');
 	run_later(a);
@@ -177,6 +194,7 @@ void auditor_free(struct auditor *a)
 		return;
 	a->conf.side->message = NULL;
 	env_cancel(&a->conf.env, &a->next);
+	log_dropped(a);
 	if (audit_store(a->conf.directory, buf_cstr(&a->unstored), &err) < 0)
 		log_warning("audit records are not stored on this node: %s", err.text);
 	if (a->child)

@@ -3,3 +3,4 @@
 ROOMS += auditor
 auditor.dir := agentd/daemon/auditor
 auditor.may := base audit policy engine hypervisor spec guard cluster storage fence
+auditor.units := audit_backlog
