@@ -2,6 +2,8 @@
  * Text for people. */
 #include "text.h"
 
+#include "policy/text.h"
+
 #include <ctype.h>
 #include <errno.h>
 #include <inttypes.h>
@@ -132,6 +134,15 @@ void text_time(struct buf *out, int64_t us)
 
 	if (localtime_r(&t, &tm) && strftime(text, sizeof(text), "%Y-%m-%d %H:%M:%S", &tm))
 		buf_str(out, text);
+}
+
+struct line text_time_line(int64_t us)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+
+	if (us)
+		text_time(&text, us);
+	return LINE(buf_cstr(&text));
 }
 
 /* The power of two that @unit stands for, or -1. */

@@ -27,6 +27,8 @@ void text_duration(struct buf *out, int64_t us);
 void text_bytes(struct buf *out, uint64_t bytes);
 /* "2026-11-24 03:06:46", local time. */
 void text_time(struct buf *out, int64_t us);
+/* The same as a line of policy/text.h; empty when @us is 0. */
+struct line text_time_line(int64_t us);
 
 /* "4096", "512m", "10GB", "1.5GiB": units are powers of 1024; a fraction is rounded up to 4096 bytes. 0, or -EINVAL. */
 int text_parse_bytes(const char *s, uint64_t *ret);

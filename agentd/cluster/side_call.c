@@ -25,7 +25,7 @@ int side_call(struct side_calls *calls, uint32_t node, const char *data, size_t 
 	      side_answer_fn *done, void *ctx)
 {
 	const struct side_question q = { { node, ++calls->ticket }, done, ctx };
-	bool is_here = node == calls->own_node(calls->ctx);
+	bool is_here = node == calls->own_node(calls->own_node_ctx);
 
 	if (calls->open.n == OPEN_MAX || (is_here && !calls->serve(calls->ctx, q.to, data, len)))
 		return -EBUSY;
@@ -56,7 +56,7 @@ void side_answer(struct side_calls *calls, struct side_caller to, int code, cons
 		code = -EMSGSIZE;
 		len = 0;
 	}
-	if (to.node == calls->own_node(calls->ctx))
+	if (to.node == calls->own_node(calls->own_node_ctx))
 		deliver(calls, to, code, data, len);
 	else
 		send_to(calls, calls->answer, to, code, data, len);
@@ -72,7 +72,7 @@ void side_calls_take(struct side_calls *calls, uint32_t node, const void *data, 
 	const char *bytes = wire_bytes(&w, SIDE_CALL_BYTES, &len);
 
 	if (w.failed || (kind != calls->question && kind != calls->answer) ||
-	    to != calls->own_node(calls->ctx))
+	    to != calls->own_node(calls->own_node_ctx))
 		return;
 	if (kind == calls->answer)
 		deliver(calls, from, code, bytes, len);

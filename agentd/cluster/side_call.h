@@ -23,6 +23,7 @@ struct side_calls {
 	struct side *side;
 	enum side_kind question, answer;
 	uint32_t (*own_node)(void *ctx);
+	void *own_node_ctx;
 	/* Calls side_answer later, from the loop. False: it is too busy. */
 	bool (*serve)(void *ctx, struct side_caller from, const char *data, size_t len);
 	void *ctx;

@@ -393,10 +393,7 @@ const struct node *api_node(struct api *api, struct call *call)
 
 uint32_t api_own_node(const struct api *api)
 {
-	struct engine_status s;
-
-	engine_status(api->engine, &s);
-	return s.node;
+	return engine_own_node(api->engine);
 }
 
 bool api_is_forced(const struct api *api, const struct call *call)

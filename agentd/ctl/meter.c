@@ -44,14 +44,6 @@ struct meter {
 	struct mono fresh_until;
 };
 
-static uint32_t this_node(const struct meter *m)
-{
-	struct engine_status s;
-
-	engine_status(m->engine, &s);
-	return s.node;
-}
-
 /* Records follow the first byte of a message; a later version may lengthen them. */
 static void usage_out(const char *guest, const struct usage *u, struct buf *out)
 {
@@ -147,7 +139,7 @@ static void send_part(struct meter *m, uint8_t kind)
 	buf_free(&m->records);
 	if (m->side)
 		m->side->send(m->side, message.data, message.len);
-	take_part(m, this_node(m), message.data, message.len);
+	take_part(m, engine_own_node(m->engine), message.data, message.len);
 }
 
 static void end_visits(void *ctx)
@@ -194,7 +186,7 @@ static void send_host(struct meter *m)
 
 static void visit_guests(struct meter *m)
 {
-	uint32_t node = this_node(m);
+	uint32_t node = engine_own_node(m->engine);
 	struct map_iter it = { 0 };
 	const struct guest *g;
 

@@ -111,6 +111,15 @@ struct engine_status {
 };
 void engine_status(struct engine *e, struct engine_status *ret);
 
+/* The status's node. @engine is untyped, so that this can be a callback of a lower room. */
+static inline uint32_t engine_own_node(void *engine)
+{
+	struct engine_status s;
+
+	engine_status(engine, &s);
+	return s.node;
+}
+
 /* How long the last writes to the ledger's disk took, each until it was durable; waiting for the store's thread included. */
 #define ENGINE_WRITES_KEPT 256
 struct engine_disk {

@@ -62,15 +62,6 @@ static struct line state_of(const json_t *task)
 	return LINE(cli_str(task, "state"), cli_bool(task, "cleaning") ? ", cleaning up" : "");
 }
 
-static struct line time_of(int64_t us)
-{
-	_cleanup_(buf_free) struct buf text = { 0 };
-
-	if (us)
-		text_time(&text, us);
-	return LINE(buf_cstr(&text));
-}
-
 static struct line duration_of(const json_t *task, int64_t now_us)
 {
 	_cleanup_(buf_free) struct buf text = { 0 };
@@ -93,7 +84,7 @@ static void print_list(struct cli *cli, const struct reply *r)
 		text_cell(&t, state_of(task).text);
 		text_cell(&t, actor_of(task));
 		text_cell(&t, cli_str(task, "node"));
-		text_cell(&t, time_of(cli_int(task, "began_us")).text);
+		text_cell(&t, text_time_line(cli_int(task, "began_us")).text);
 		text_cell(&t, duration_of(task, r->now_us).text);
 	}
 	text_table_print(&t, cli->io->out);
@@ -131,8 +122,8 @@ static void print_task(struct cli *cli, const json_t *task, int64_t now_us)
 	print_field(cli, "by", actor_of(task));
 	print_field(cli, "cancelled by", cli_str(task, "cancelled_by"));
 	print_field(cli, "node", cli_str(task, "node"));
-	print_field(cli, "started", time_of(cli_int(task, "began_us")).text);
-	print_field(cli, "ended", time_of(cli_int(task, "ended_us")).text);
+	print_field(cli, "started", text_time_line(cli_int(task, "began_us")).text);
+	print_field(cli, "ended", text_time_line(cli_int(task, "ended_us")).text);
 	print_field(cli, "time", duration_of(task, now_us).text);
 	print_field(cli, "result", cli_str(task, "result"));
 	json_array_foreach(json_object_get(task, "leftovers"), i, volume)

@@ -21,14 +21,6 @@ static struct line groups_of(const json_t *holder)
 	return LINE(text.len ? text.data : "all");
 }
 
-static struct line time_of(const json_t *token, const char *key)
-{
-	_cleanup_(buf_free) struct buf text = { 0 };
-
-	text_time(&text, cli_int(token, key));
-	return LINE(buf_cstr(&text));
-}
-
 /* Prints the list of @method as a table, with a row from each member. */
 static int print_list(struct cli *cli, enum method method, const char *const *headers,
 		      void (*add_row)(struct text_table *t, const json_t *member, int64_t now_us))
@@ -216,9 +208,10 @@ static void token_row(struct text_table *t, const json_t *token, int64_t now_us)
 	text_cellf(t, "%s/%s", cli_str(token, "user"), cli_str(token, "name"));
 	text_cell(t, cli_str(token, "role"));
 	text_cell(t, groups_of(token).text);
-	text_cell(t, time_of(token, "created_us").text);
-	text_cell(t, cli_int(token, "expires_us") > now_us ? time_of(token, "expires_us").text
-							   : "expired");
+	text_cell(t, text_time_line(cli_int(token, "created_us")).text);
+	text_cell(t, cli_int(token, "expires_us") > now_us
+			     ? text_time_line(cli_int(token, "expires_us")).text
+			     : "expired");
 }
 
 static int run_token_list(struct cli *cli)
@@ -254,7 +247,7 @@ static int run_token_create(struct cli *cli)
 		"created token %s/%s (role %s, groups %s) until %s; it is shown only now, and goes "
 		"into DOMUS_TOKEN or the file DOMUS_TOKEN_FILE",
 		cli_str(r.result, "user"), cli_str(r.result, "name"), cli_str(r.result, "role"),
-		groups_of(r.result).text, time_of(r.result, "expires_us").text);
+		groups_of(r.result).text, text_time_line(cli_int(r.result, "expires_us")).text);
 }
 
 static int run_token_delete(struct cli *cli)

@@ -74,7 +74,7 @@ static void log_dropped(struct auditor *a)
 {
 	if (a->dropped)
 		log_warning("%" PRIu64 " audit records were not stored on this node; see the "
-				       "journals of the nodes that made them",
+			    "journals of the nodes that made them",
 			    a->dropped);
 	a->dropped = 0;
 }
@@ -161,14 +161,6 @@ const char *auditor_problem(const struct auditor *a)
 	return a->problem.code ? a->problem.text : NULL;
 }
 
-static uint32_t own_node(void *ctx)
-{
-	struct engine_status s;
-
-	engine_status(((struct auditor *)ctx)->conf.engine, &s);
-	return s.node;
-}
-
 struct auditor *auditor_new(const struct auditor_conf *conf)
 {
 	struct auditor *a = mem_new(struct auditor);
@@ -177,7 +169,8 @@ struct auditor *auditor_new(const struct auditor_conf *conf)
 	a->calls = (struct side_calls){ .side = conf->side,
 					.question = SIDE_AUDIT_QUESTION,
 					.answer = SIDE_AUDIT_ANSWER,
-					.own_node = own_node,
+					.own_node = engine_own_node,
+					.own_node_ctx = conf->engine,
 					.serve = take_query,
 					.ctx = a };
 	env_random(&conf->env, &a->calls.ticket, sizeof(a->calls.ticket));

@@ -76,20 +76,13 @@ static void on_message(void *ctx, uint32_t node, const void *data, size_t len)
 		side_calls_take(&r->calls, node, data, len);
 }
 
-static uint32_t own_node(void *ctx)
-{
-	struct engine_status s;
-
-	engine_status(((struct runner *)ctx)->conf.engine, &s);
-	return s.node;
-}
-
 void logs_open(struct runner *r)
 {
 	r->calls = (struct side_calls){ .side = r->conf.side,
 					.question = SIDE_LOG_QUESTION,
 					.answer = SIDE_LOG_ANSWER,
-					.own_node = own_node,
+					.own_node = engine_own_node,
+					.own_node_ctx = r->conf.engine,
 					.serve = start_reader,
 					.ctx = r };
 	env_random(&r->conf.env, &r->calls.ticket, sizeof(r->calls.ticket));
