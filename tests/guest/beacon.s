@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # A guest of one boot sector with an rtl8139 card. At each tick of the BIOS's timer (55 ms) it sends
 # a frame to the switch of tests/lab/hostswitch.py. The frames of one boot count up from 1.
+# With ARP defined, the frame announces the address 192.0.2.7 instead.
 	.code16
 	xor	%ax, %ax
 	mov	%ax, %ds
@@ -49,7 +50,13 @@ next:	incl	count
 	.org	256
 frame:	.byte	2, 0, 0, 0, 0, 0xfe
 source:	.skip	6
+	.ifdef	ARP
+	.byte	8, 6, 0, 1, 8, 0, 6, 4, 0, 1	# a request, for Ethernet and IPv4
+	.byte	0, 0, 0, 0, 0, 0, 192, 0, 2, 7
+	.byte	0, 0, 0, 0, 0, 0, 192, 0, 2, 7
+	.else
 	.byte	0x88, 0xb5		# IEEE's type for experiments
+	.endif
 count:	.long	0
 	.org	510
 	.word	0xaa55

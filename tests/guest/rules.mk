@@ -35,8 +35,9 @@ $(GUEST)/initrd.img: $(GUEST)/init $(GUEST_CACHE)/package tests/guest/kernel.py
 	$(if $(V),,@echo "  GUEST $@")
 	$(Q)$(PYTHON) tests/guest/kernel.py initrd $(GUEST_CACHE) $(GUEST)/init $@
 
-LAB_NEEDS += $(GUEST)/stamp
-$(GUEST)/tally $(GUEST)/beacon $(GUEST)/stamp: $(GUEST)/%: tests/guest/%.s
+LAB_NEEDS += $(GUEST)/stamp $(GUEST)/announcer
+$(GUEST)/announcer: tests/guest/beacon.s
+$(GUEST)/tally $(GUEST)/beacon $(GUEST)/stamp $(GUEST)/announcer: $(GUEST)/%: tests/guest/%.s
 	@mkdir -p $(@D)
 	$(Q)$(AS) --32 -o $@.o $< && $(LD) -m elf_i386 -Ttext 0x7c00 -e 0x7c00 --oformat binary -o $@ $@.o
 

@@ -159,7 +159,10 @@ def test_image_from_a_volume(cluster, tmp_path):
     (tmp_path / "key").write_text(KEY)
     (tmp_path / "network").write_text("version: 2\n")
     cluster.ask("volume", "create", "base", "1M")
-    install(cluster, "--image", "base", "--ssh-key", tmp_path / "key", "--network-config", tmp_path / "network", *QUICK, "--no-wait")
+    cluster.disk("base").write_bytes((cluster.lab.build / "guest/announcer").read_bytes().ljust(1 << 20, b"\0"))
+    said = cluster.node("n1").exec("domus", "guest", "install", "new", "--image", "base", "--ssh-key", f"{tmp_path}/key",
+                                   "--network-config", f"{tmp_path}/network", *SMALL, "--os", "generic", "nic.model=rtl8139", timeout=240).stdout
+    assert said.splitlines()[-1] == "log in as domus@192.0.2.7"
     assert cluster.disk("new").stat().st_size == 64 << 20
     assert all(text.encode() in cluster.disk("new-seed").read_bytes() for text in ("CIDATA", KEY, "network-config", "version: 2"))
     cluster.ask("guest", "stop", "new", "--now")
