@@ -16,11 +16,13 @@ import figures
 import history
 from clusterkit import REFUSED, Cluster, refusal
 from labkit import domus, wait_for
+from recoverykit import build_site, is_back, lose_cluster
 from taskkit import WAYS, await_none, begin, belongings, strike
 from updatekit import released_agent
 
 STRIDE = int(os.environ.get("STRIDE") or 1)
 DELETE = "guest delete new --disks"
+RESTORE = "cluster restore /srv/nas --passphrase-file /srv/passphrase --old-cluster-is-off"
 # What prepares it, the task, and what removes its result.
 KINDS = {
     "install": ("", "guest install new --image /srv/t/old.raw --ssh-key /srv/t/key --memory 64M --disk-size 2M --no-wait",
@@ -36,7 +38,7 @@ KINDS = {
 }
 
 
-@pytest.fixture(scope="module", autouse=True)
+@pytest.fixture(scope="module")
 def furnished(formed):
     files = formed.lab.folder / "srv/t"
     for directory in ("site", "backups"):
@@ -82,6 +84,13 @@ def interrupt(cluster, node, command, way, entries):
     return True
 
 
+def check_leftovers(cluster, expected, leftovers, entries):
+    after = belongings(cluster)
+    leftovers.append(sum(item not in expected[key] for key in after for item in after[key]))
+    assert after == expected, f"after {entries} entries"
+
+
+@pytest.mark.usefixtures("furnished")
 @pytest.mark.parametrize("way", WAYS)
 @pytest.mark.parametrize("kind", KINDS)
 def test_each_step(cluster, leftovers, kind, way):
@@ -94,12 +103,33 @@ def test_each_step(cluster, leftovers, kind, way):
         if kind == "apply" or belongings(cluster) == before:
             run(node, command)
         run(node, remove)
-        after = belongings(cluster)
-        leftovers.append(sum(item not in empty[key] for key in after for item in after[key]))
-        assert after == empty, f"after {entries} entries"
+        check_leftovers(cluster, empty, leftovers, entries)
         if not struck:
             break
     assert entries > 1
+
+
+@pytest.mark.parametrize("way", WAYS)
+def test_cluster_restore(make_lab, tmp_path, leftovers, way):
+    """Each try needs a new cluster, so the ways share the entries between them."""
+    cluster = Cluster(make_lab(3))
+    cluster.form()
+    nas = build_site(cluster)
+    shutil.copytree(nas, tmp_path / "nas")
+    whole = belongings(cluster)
+    for entries in itertools.count(1 + WAYS.index(way) * STRIDE, len(WAYS) * STRIDE):
+        lose_cluster(cluster, ("passphrase",))
+        shutil.copytree(tmp_path / "nas", nas)
+        node = cluster.node("n3")
+        struck = interrupt(cluster, node, RESTORE, way, entries)
+        run(node, RESTORE)
+        wait_for(lambda: is_back(cluster), 60, f"after {entries} entries the guests are not back", 0.2)
+        await_none(cluster)
+        check_leftovers(cluster, whole, leftovers, entries)
+        assert not node.exec("find", "/run", "-maxdepth", "1", "-name", "domus-restore-*").stdout
+        if not struck:
+            break
+    assert entries > len(WAYS)
 
 
 def test_beside_agents_of_the_last_release(make_lab, build):
