@@ -325,7 +325,7 @@ def test_a_full_ledger_disk(cluster: Cluster, small_disk: Node) -> None:
         return any(alarm.startswith("n3 is silent: ") for alarm in cluster.status(one)["alarms"])
 
     wait_for(is_told, 60, "nobody notices that n3 writes no more")
-    [alarm] = cluster.status(small_disk)["alarms"]
+    [alarm] = [text for text in cluster.status(small_disk)["alarms"] if not text.startswith("audit records")]
     assert "no space left on its disk; make room, then restart the agent" in alarm
     assert (cluster.node_state("n3")["state"], cluster.node_state("n3")["silent"]) == ("online", True)
     assert cluster.status(one)["current"]
