@@ -144,7 +144,7 @@ def test_an_operator_installs_backs_up_and_restores(cluster, files):
     assert {task["actor"]["name"] for task in domus(n1, "task", "list") if task["kind"] in ("install", "restore")} == {"mail"}
     wait_for(lambda: not n1.exec("find", "/var/lib/domus/uploads", "-type", "f").stdout, 30, "an upload stays")
 
-    domus(n1, "guest", "define", "-", stdin=json.dumps({**guest_spec(cluster.lab, "booted", 9, "base")}))
+    domus(n1, "guest", "define", "-", stdin=json.dumps(guest_spec(cluster.lab, "booted", 9, "base")))
     domus(n1, "backup", "create", "booted", "--to", "nas")
     (files / "site").mkdir()
     (files / "site/site").write_text("volume first 1M\npool other /etc\n")

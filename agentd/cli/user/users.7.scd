@@ -33,14 +33,14 @@ Each role includes the ones before it. *domus-api*(7) gives the role of every me
 	Creates, changes, clones, migrates, backs up, restores and deletes guests, volumes and templates. It sets rules, and drains and fences nodes.
 
 *admin*
-	Manages users, tokens and groups, and reads the audit log. It runs *node confirm-off*, *remove* and *replace*, *cluster leave*, *timing* and *update*, *guard*, *disarm*, *fence tune*, *fence remove* and *alert*.
+	Manages users, tokens and groups, and reads the audit log. It runs *node confirm-off*, *remove* and *replace*, *cluster leave*, *timing* and *update*, *guard*, *disarm*, *fence tune*, *fence remove*, *alert set* and *alert remove*.
 
 Root may do everything. A member of the Unix group *domus* is an operator who may also run *node confirm-off*, *remove* and *replace*, *cluster init*, *join*, *leave* and *timing*, *guard* and *disarm*.
 A node without quorum hears of no revocation, so there a user of the ledger can only read.
 
 # WHAT ONLY ROOT MAY DO
 
-No role equals root on a host. Only root creates pools and repositories, adopts volumes, exports images and the ledger, sets fence devices, turns the web on, restores a cluster, and gives a guest a *kernel* of the host.
+No role equals root on a host. Only root creates pools, manages repositories, adopts volumes, exports images and sites, exports, imports or forces the ledger, sets fence devices, turns the web on, restores a cluster, and gives a guest a *kernel* of the host.
 A restore, clone, import or *apply* by anyone else is refused as a whole if it needs one of these.
 
 Others name no path on a host. They use these instead:
