@@ -15,7 +15,7 @@ import pytest
 import figures
 import history
 from clusterkit import REFUSED, Cluster, refusal
-from labkit import domus, wait_for
+from labkit import LabError, domus, wait_for
 from recoverykit import build_site, is_back, lose_cluster
 from taskkit import WAYS, await_none, begin, belongings, strike
 from updatekit import released_agent
@@ -67,6 +67,16 @@ def run(node, commands):
         domus(node, *command.split(), timeout=180)
 
 
+def repair(cluster, node):
+    """A node that has crashed while it changed a volume is fenced, and that may switch it off again as it boots."""
+    try:
+        cluster.repair()
+    except LabError:
+        if node.is_on:
+            raise
+        cluster.repair()
+
+
 def interrupt(cluster, node, command, way, entries):
     """False: the command has ended before that many entries."""
     other = cluster.others(node.name)[0]
@@ -79,7 +89,7 @@ def interrupt(cluster, node, command, way, entries):
             return False
         strike(cluster, node, process, way)
         process.communicate(timeout=180)
-    cluster.repair()
+    repair(cluster, node)
     await_none(cluster)
     return True
 
