@@ -424,6 +424,7 @@ struct volume {
 	uint64_t revision;
 	uint64_t size;			/* bytes */
 	uint64_t created;		/* the ledger index of that; 0 before level 9 */
+	int64_t created_us;		/* the ledger time of that; likewise */
 	bool created_empty;		/* and not as a copy of anything; since level 9 */
 	char made_from[24];		/* "volume", "image", or a backup's id; "" if it was empty or adopted; since level 9 */
 	enum volume_state state;

@@ -14,7 +14,7 @@
 . storage/image/tools.sh
 
 [ -d "$1" ] || exit 43
-d=$1 v=$2 size=$3 t=$1/$4 format=$5 name=$6 from=$7 at=$8 how=" $9 " file=${10} object=${11} kind=${12} fromkind=${13} salt=$4
+d=$1 v=$2 size=$3 t=$1/$4 format=$5 name=$6 from=$7 at=$8 how=" $9 " file=${10} object=${11} kind=${12} fromkind=${13} stamp=${14} salt=$4
 is() { case $how in *" $1 "*) ;; *) false ;; esac; }
 
 is_used() { for f in "$d/@POOL_MARK_ACCEPT@" "$d/@POOL_MARK@" "$d"/*.raw "$d"/*.qcow2; do [ ! -f "$f" ] || return 0; done; return 1; }
@@ -106,6 +106,7 @@ do_create() {
 		is thin || fit
 	fi
 	sync -- "$t" || exit 1
+	[ -z "$stamp" ] || touch -c -m -d "@$stamp" -- "$t"
 	ln -T -- "$t" "$d/$v.$format" || { [ -e "$d/$v.$format" ] && exit 40; exit 1; }
 	rm -f -- "$t"
 	sync -- "$d"
@@ -116,11 +117,14 @@ do_clean() {
 	unexport_image
 }
 
+# A creation may be cancelled when its file has just appeared. Only its time tells that file from another's.
+has_stamp() { [ -n "$stamp" ] && [ "$(stat -c %.9Y -- "$d/$v.$kind" 2>/dev/null)" = "$stamp" ]; }
+
 # The volume's own file goes last, since by it the rest is found again.
 do_remove() {
 	check_mounted
 	work_alone
-	! is remains || exit 41
+	! is remains || has_stamp || exit 41
 	find_it "$v" "$kind"
 	for x in "$d/$v@"*.raw "$f"; do
 		[ -f "$x" ] || continue

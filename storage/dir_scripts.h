@@ -36,6 +36,7 @@ enum dir_arg {
 	ARG_OBJECT, /* what that takes: see tool_file.h */
 	ARG_STORED, /* the volume's own format: "raw", "qcow2"; "": not known */
 	ARG_FROM_STORED, /* that of the one that is copied */
+	ARG_STAMP, /* stamp_us in seconds, with nine decimals; "": none */
 	ARG_MAX
 };
 

@@ -41,7 +41,7 @@ A node with a stale ticket is denied access.
 	For a volume that never became ready, Domus removes only incomplete data, because a complete disk of that name may belong to something else. Such a disk is kept, and *pool check* reports it.
 
 *domus volume cancel*
-	Removes the partial result. A disk that was completed at that very moment is kept, as with *volume delete*.
+	Removes the partial result. A disk that was completed at that very moment is kept, as with *volume delete*. In a directory both commands recognise such a copy as their own, and remove it, if the file system keeps times to the microsecond.
 
 While an operation runs on a volume, its guest is not started or migrated; *domus why* shows what it is waiting for. If the node that runs the operation is lost, another
 node restarts it. Operations that depend on a file on the lost node are not restarted, nor are snapshots, whose point in time has passed.

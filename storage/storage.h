@@ -143,6 +143,11 @@ struct storage_work {
 	struct storage_copy copy;
 	struct storage_link link;
 	bool remains; /* of REMOVE: only what a creation has left half made goes; a whole volume stays (-ENOENT) */
+	/*
+	 * Of CREATE, and of REMOVE with @remains: a wall time that only this creation has; 0: none. A pool of files
+	 * counts a whole volume among the remains if that creation has made it and nobody has written to it.
+	 */
+	uint64_t stamp_us;
 };
 
 /* How far it is. @size: of a volume that is made of an image, once that is known; else 0. */

@@ -71,6 +71,12 @@ static void moves_on(void *ctx, const struct storage_progress *p)
 	j->x->conf.events->report(j->x->conf.ctx, &c);
 }
 
+/* Ledger time may stand still, but the index never does. */
+static uint64_t stamp_of(const struct volume *v)
+{
+	return v->created_us ? (uint64_t)v->created_us + v->created : 0;
+}
+
 static void describe_creation(const struct volume *v, const struct volume_task *t, struct storage_work *w)
 {
 	w->size = v->size;
@@ -78,6 +84,7 @@ static void describe_creation(const struct volume *v, const struct volume_task *
 	STRCPY(w->format, v->format);
 	if (!t)
 		return;
+	w->stamp_us = stamp_of(v);
 	w->from.thin = t->thin;
 	w->from.chain = t->chain;
 	if (!t->from_pool[0])
@@ -93,6 +100,7 @@ static void describe_deletion(const struct volume *v, const struct volume_task *
 
 	/* Below level 5 only an import shows that it was never made: it has no size. */
 	w->remains = v->unmade || !v->size;
+	w->stamp_us = stamp_of(v);
 	w->wipe = t ? wipes[t->wipe] : WIPE_NOT;
 }
 

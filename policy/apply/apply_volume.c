@@ -311,6 +311,7 @@ static struct volume *volume_of(struct model *m, const struct command *c, uint64
 	v->shared = c->shared || c->medium ? m->index : 0;
 	v->size = size;
 	v->created = m->level >= 9 ? m->index : 0;
+	v->created_us = m->level >= 9 ? m->time_us : 0;
 	v->created_empty = m->level >= 9 && c->kind == CMD_VOLUME_CREATE;
 	if (m->level >= 9)
 		note_source(v, c);

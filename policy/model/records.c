@@ -492,6 +492,7 @@ static const struct field volume_rows[] = {
 	ROW(214, U64, volume, copies.turn, .since = 6),
 	ROW(50, U64, volume, created, .since = 9),
 	ROW(51, BOOL, volume, created_empty, .since = 9),
+	ROW(61, I64, volume, created_us, .since = 9),
 	ROW(150, BOOL, volume, foreign, .since = 5),
 	TEXT(101, volume, format),
 	ROW(231, U32, volume, holders, .since = 6),

@@ -119,6 +119,34 @@ static int count_files(const char *dir)
 	return n;
 }
 
+static int stamped(struct fixture *f, enum storage_op op, uint64_t stamp_us)
+{
+	const struct storage_work w = { .op = op, .volume = "v", .stored = "raw", .size = MIB,
+					.remains = op == STORAGE_REMOVE, .stamp_us = stamp_us };
+	struct result r = { 0 };
+
+	return answer(f->loop, storage_work(f->storage, "files", &w, NULL, on_done, &r, &r.err), &r);
+}
+
+/* A creation that is cancelled too late loses its file, but not another's, or a changed one. */
+static void cancelled_too_late(void **state)
+{
+	const uint64_t ours = UINT64_C(1700000000000042), other = ours + 1;
+	struct fixture *f = *state;
+	_cleanup_(mem_freep) char *path = kit_path(f->dir, "v.raw");
+
+	assert_int_equal(stamped(f, STORAGE_CREATE, ours), 0);
+	assert_int_equal(stamped(f, STORAGE_CREATE, other), -EEXIST);
+	assert_int_equal(stamped(f, STORAGE_REMOVE, other), -ENOENT);
+	assert_int_equal(stamped(f, STORAGE_REMOVE, 0), -ENOENT);
+	assert_int_equal(stamped(f, STORAGE_REMOVE, ours), 0);
+	assert_int_equal(count_files(f->dir), 0);
+	assert_int_equal(stamped(f, STORAGE_CREATE, ours), 0);
+	assert_int_equal(truncate(path, 2 * MIB), 0);
+	assert_int_equal(stamped(f, STORAGE_REMOVE, ours), -ENOENT);
+	assert_int_equal(count_files(f->dir), 1);
+}
+
 /* The life of a volume: made whole and private, mapped at its path, listed, deleted; nothing else
  * is left in the folder. */
 static void life(void **state)
@@ -483,6 +511,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(ended_in_between, setup, teardown),
 		cmocka_unit_test_setup_teardown(killed_creation_is_cleaned_up, setup, teardown),
 		cmocka_unit_test_setup_teardown(killed_marking_tells_of_no_marks, setup, teardown),
+		cmocka_unit_test_setup_teardown(cancelled_too_late, setup, teardown),
 		cmocka_unit_test_setup_teardown(cut_off_list, setup, teardown),
 		cmocka_unit_test_setup_teardown(full_disk, setup, teardown),
 	};
