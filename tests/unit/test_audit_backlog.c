@@ -44,7 +44,10 @@ static void test_dropped_records_are_counted(void **state)
 
 	(void)state;
 	site_begin(&s);
-	a = auditor_new(&(struct auditor_conf){ .env = s.env, .children = { &ops, &done }, .engine = &s.engines[1], .side = &s.engines[1].side });
+	a = auditor_new(&(struct auditor_conf){ .env = s.env,
+						.children = { &ops, &done },
+						.engine = &s.engines[1],
+						.side = &s.engines[1].side });
 	memset(record, ' ', sizeof(record) - 1);
 	auditor_add(a, record);
 	site_run(&s, 3);
