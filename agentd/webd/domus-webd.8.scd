@@ -49,7 +49,7 @@ Where a route is a subcommand of *domus*(8), the agent runs that in a jail: with
 |  all connections
 :  1,536
 :  an idle one is closed
-|  requests of one user
+|  reads, or writes, of one user
 :  32 at once, 256 waiting for 35 s
 :  429
 |  consoles of one address
