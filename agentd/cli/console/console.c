@@ -74,7 +74,7 @@ static void talk(struct cli *cli, int s)
 /* The socket of a further port is called as the first one, with its number behind. */
 static int choose_port(struct cli *cli, json_t *place, const char *port)
 {
-	if (!port || *port == '0' || !cli_bool(place, "here"))
+	if (!port || *port == '0' || !cli_bool(place, "here") || cli->io->url)
 		return 0;
 	json_object_set_new(place, "path", json_sprintf("%s%s", cli_str(place, "path"), port));
 	if (access(cli_str(place, "path"), F_OK) == 0 || errno != ENOENT)

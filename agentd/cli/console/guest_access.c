@@ -59,6 +59,8 @@ int reach_connect(struct cli *cli, const char *path, struct reach_socket *ret)
 	struct sockaddr_un a = { .sun_family = AF_UNIX };
 	int s, failure;
 
+	if (cli->io->url)
+		return ask_agent_to_connect(cli, ret);
 	if (STRCPY(a.sun_path, path) < 0)
 		return cli_error(cli, 1, "guest %s %s: path too long: %s", verb, guest, path);
 	s = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
