@@ -34,8 +34,14 @@ bool cli_is_root(struct cli *cli)
 
 int cli_check_path(struct cli *cli, const char *path)
 {
-	if (!cli->io->is_jailed || jail_owns(path))
+	if (!cli->io->is_jailed || !strcmp(path, "-") ||
+	    (jail_owns(path) && access(path, F_OK) == 0))
 		return 0;
+	if (jail_owns(path))
+		return cli_fail(cli, REPLY_NOT_FOUND,
+				"%s: no such file; an upload is " PROTO_UPLOADS
+				"/NAME, must be complete, and is only on the node that took it",
+				basename(path));
 	return cli_fail(cli, REPLY_DENIED,
 			"%s: a request over HTTPS cannot name a host's file; upload it, and "
 			"name " PROTO_UPLOADS "/NAME",

@@ -241,6 +241,7 @@ static void order_done(void *ctx, const struct err *err, uint64_t index)
 			call_fail_err(call, err);
 		return;
 	}
+	api_conditions_met(call);
 	(call->applied ?: api_answer_applied)(call, index);
 }
 

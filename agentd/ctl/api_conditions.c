@@ -7,6 +7,7 @@
 #include "sum.h"
 
 #include "policy/request_keys.h"
+#include "runner/runner.h"
 
 #include <inttypes.h>
 #include <jansson.h>
@@ -39,13 +40,31 @@ static struct id request_sum(const struct call *call)
 	return sum_of(method_text(call->request.method), params ?: "");
 }
 
+/* What the caller of a command has left for this request of it, or NULL. */
+static struct request_conditions *inherited(const struct call *call)
+{
+	const struct api *api = call_ctx(call);
+	struct peer *caller = call->peer.is_delegate && !call->peer.task
+				      ? runner_command_caller(api->services.runner, call->peer.pid)
+				      : NULL;
+
+	return caller && caller->conditions.method == call->request.method ? &caller->conditions
+									   : NULL;
+}
+
+void api_conditions_met(const struct call *call)
+{
+	if (inherited(call))
+		inherited(call)->method = METHOD_INVALID;
+}
+
 struct request_conditions api_conditions_of(const struct call *call)
 {
 	struct request_conditions c = { call->request.method, key_of(call),
 					.revision = call->params.if_revision };
 
-	if (call->peer.is_delegate && call->peer.conditions.method == c.method)
-		return call->peer.conditions;
+	if (inherited(call))
+		return *inherited(call);
 	if (!id_is_none(&c.key))
 		c.sum = request_sum(call);
 	return c;

@@ -184,6 +184,12 @@ void api_web_wait(void *ctx, struct call *call)
 	call_wait(call, (int64_t)call->params.timeout_ms, answer_last);
 }
 
+void api_web_sync(void *ctx, struct call *call)
+{
+	(void)ctx;
+	call_when_current(call, answer_last);
+}
+
 void api_why(void *ctx, struct call *call)
 {
 	struct api *api = ctx;

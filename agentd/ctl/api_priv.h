@@ -155,6 +155,8 @@ struct command api_command(struct api *api, const struct call *call, enum comman
 int api_add_conditions(const struct call *call, struct command *c, struct err *ret_err);
 /* The call's own, or those that its caller has left for it. */
 struct request_conditions api_conditions_of(const struct call *call);
+/* The call's order is applied, so later ones of its command go without. */
+void api_conditions_met(const struct call *call);
 /* True: the call is answered, since its key is taken; or since @err means that its guest has changed. */
 bool api_answer_repeated(void *ctx, struct call *call);
 bool api_answer_changed(struct api *api, struct call *call, const struct err *err);

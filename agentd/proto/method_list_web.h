@@ -6,6 +6,8 @@ METHOD(WEB_WAIT, web_wait, "web.wait", NONE,
        "{last}, the number of the newest event; answers when the model is not at `index`, when the "
        "node is current or ceases to be, or at the timeout",
        NEEDS_NUMBER(index, 0, INT64_MAX), NEEDS_NUMBER(timeout_ms, 1, PROTO_WAIT_MAX_MS))
+METHOD(WEB_SYNC, web_sync, "web.sync", NONE,
+       "likewise; answers when this node has all that was acknowledged before")
 METHOD(WEB_CONFIG, web_config, "web.config", NONE,
        "{revision, on, port, proxies, node, nodes:[{name, peer_name, addresses}], authority, "
        "certificate, key, own}, where own is null or {certificate, key}. Only {revision} if that "

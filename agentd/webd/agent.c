@@ -244,7 +244,13 @@ static void start_waiting(void *ctx)
 	}
 }
 
-/* A login takes seconds and a console stays, so neither shares the lane that checks credentials. */
+static bool is_quick(enum method method)
+{
+	return method_role(method) == ROLE_READ && method != METHOD_COMMAND_READ &&
+	       method != METHOD_TASK_WAIT && method != METHOD_EVENTS_WAIT;
+}
+
+/* What can take long shares no lane with plain reads, or with the check of a credential. */
 static struct lane *lane_of(struct agent *a, const struct caller *caller, enum method method)
 {
 	struct lane fresh = { .share = !caller->address[0] ? 0
@@ -253,7 +259,8 @@ static struct lane *lane_of(struct agent *a, const struct caller *caller, enum m
 					       : OF_AN_ADDRESS };
 
 	if (caller->user[0])
-		STRCPY(fresh.name, caller->user);
+		snprintf(fresh.name, sizeof(fresh.name), "%s %s",
+			 is_quick(method) ? "reads" : "waits", caller->user);
 	else
 		snprintf(fresh.name, sizeof(fresh.name), "%d %s", method, caller->address);
 	if (!map_get(a->lanes, fresh.name))

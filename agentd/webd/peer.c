@@ -49,6 +49,12 @@ static void end_link(void *ctx)
 	free(l);
 }
 
+/* A node that hangs would never close its side. */
+static void hang_up(void *ctx)
+{
+	shutdown(((struct peer_link *)ctx)->tunnel.outer.fd, SHUT_RDWR);
+}
+
 void peer_close_all(struct server *s)
 {
 	while (s->peer_links.n)
@@ -133,7 +139,9 @@ static void open_link(struct passage *p)
 	int fd;
 
 	watch_stop(s->poller, &p->watch);
-	*l = (struct peer_link){ s, { .poller = s->poller, .ended = end_link, .ctx = l } };
+	*l = (struct peer_link){
+		s, { .poller = s->poller, .closing = hang_up, .ended = end_link, .ctx = l }
+	};
 	fd = tunnel_open(&l->tunnel, p->watch.fd,
 			 tls_connect(&s->tls, jsonr_str(server_node(s, p->node), "peer_name")));
 	if (fd < 0) {

@@ -20,3 +20,9 @@ $(B)/obj/agentd/webd/serve/files.o: $(B)/made/openapi.json $(wildcard agentd/web
 install: install-monitoring
 install-monitoring:
 	install -D -m 0644 -t $(DESTDIR)$(PREFIX)/share/domus/monitoring agentd/webd/monitoring/*
+
+# Debian's eslint is too old, so this needs npm, and is no part of make lint.
+.PHONY: lint-page
+lint-page:
+	@npm install --silent --ignore-scripts --no-audit --prefix $(B)/npm eslint@9.17.0
+	@NODE_PATH=$(abspath $(B))/npm/node_modules $(B)/npm/node_modules/.bin/eslint -c tests/lint/eslint.config.cjs agentd/webd/page

@@ -26,5 +26,6 @@ def web(switched_on, cluster):
     yield switched_on
     assert all(node.daemon_pid("webd") for node in cluster.lab.nodes if node.is_on)
     cluster.lab.heal()
+    cluster.ask("arm")
     if running := [guest["name"] for guest in cluster.ask("guest", "list") if guest["desired"] != "stopped"]:
         cluster.ask("guest", "destroy", *running)

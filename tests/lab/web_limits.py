@@ -89,6 +89,9 @@ class TestLimits:
         revoked("GET /status", status=401)
         wait_for(lambda: "expired" in str(brief.request("GET", "/status").body), 30, "it does not expire", 0.2)
 
+        for number in range(10):
+            web.client(web.admin("POST /tokens", name=f"new{number}")["secret"], "n3")("GET /session")
+
         link = n1.exec("domus", "web", "login", "admin").stdout.split("#")[1].split()[0]
         nobody("POST /session", link=link, headers={"Origin": "https://other.example"}, status=403)
         cookie, *attributes = nobody.request("POST", "/session", {"link": link}).headers["Set-Cookie"].split("; ")
@@ -129,7 +132,7 @@ class TestLimits:
             wait_for(lambda: api.request("GET", "/uploads/big").body.get("received") == 9 * MIB, 30, "it does not arrive", 0.05)
             web.cluster.node("n1").agent("restart")
         web.await_nodes()
-        api("POST /volumes/default/big/import", image="/uploads/big", status=422)
+        api("POST /volumes/default/big/import", image="/uploads/big", status=404)
         web.admin("GET /uploads/big", status=404)
         assert not piece(9 * MIB, 10 * MIB).body["complete"]
         assert str(10 * MIB) in piece(9 * MIB, 10 * MIB).body["detail"]
@@ -152,7 +155,7 @@ class TestLimits:
         for line in ("POST /guests/echo/start", "POST /cluster/arm", "DELETE /guests/echo?disks=true"):
             assert api(line, status=503)["code"] == "not-quorate"
         n3.agent("stop")
-        assert api("GET /guests", status=503)["code"] == "no-agent"
+        assert api("GET /guests?current=true", status=503)["code"] == "no-agent"
         web.cluster.repair()
         web.cluster.ask("arm")
         until(stream, lambda message: message["data"].get("kind") == "cluster.armed")

@@ -200,7 +200,8 @@ def tour_cluster(web, api):
     assert api("GET /status")["disarmed"]
     api("POST /cluster/arm")
     assert not api("POST /ledger/verify")["differs"]
-    assert api("PUT /cluster/timing", profile="fast")["profile"] == api("GET /cluster/timing")["profile"]
+    for profile in ("steady", "fast"):
+        assert api("PUT /cluster/timing", profile=profile)["profile"] == api("GET /cluster/timing")["profile"] == profile
     api("PATCH /nodes/n1/facts", rack="r1")
     web.validate_as(api("POST /guard/on", status=422)["result"], "GuardStatus")
     assert api("GET /guard")["on"] and api("GET /nodes")

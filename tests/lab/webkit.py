@@ -9,6 +9,7 @@ import json
 import re
 import socket
 import ssl
+import uuid
 from concurrent.futures import ThreadPoolExecutor
 from typing import NamedTuple
 
@@ -68,7 +69,7 @@ class Web:
         return Client(self, self.cluster.node(node).address, self.tokens.get(user, user), port)
 
     def least_role(self):
-        """A client whose token has just the role that each route needs."""
+        """A client whose token has just the role that each route needs. It sends an Idempotency-Key wherever it may."""
         client = self.client()
         client.by_role = {role: {"Authorization": f"Bearer {self.token(f'admin/{role}', f'role={role}')}"} for role in ROLES}
         return client
@@ -137,7 +138,9 @@ class Client:
     def request(self, verb, path, body=None, headers=()):
         is_redfish = path.startswith("/redfish")
         if self.by_role:
-            self.headers = self.by_role.get(self.web.operations[self.web.key_of(verb, path)]["x-role"], {})
+            operation = self.web.operations[self.web.key_of(verb, path)]
+            self.headers = self.by_role.get(operation["x-role"], {})
+            headers = {"Idempotency-Key": str(uuid.uuid4()), **dict(headers)} if "Idempotency-Key" in str(operation["parameters"]) else headers
         connection = self.begin(verb, path if is_redfish else PREFIX + path, body, headers)
         response = connection.getresponse()
         data = response.read()

@@ -139,6 +139,9 @@ int install_find_source(struct install *in)
 
 	if (url_is(s->given))
 		return take_url(in);
+	ret = *s->given == '/' || *s->given == '.' ? cli_check_path(in->cli, s->given) : 0;
+	if (ret)
+		return ret;
 	s->place = realpath(s->given, NULL);
 	if (!s->place && s->option == OPT_NETBOOT)
 		return install_error(in, EXIT_USAGE,

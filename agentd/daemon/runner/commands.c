@@ -13,9 +13,8 @@
 
 struct command_process {
 	struct runner *runner;
-	struct peer caller;
+	struct peer caller; /* with the process's own pid */
 	struct child *child;
-	int pid;
 	child_done_fn *done;
 	void *ctx; /* NULL: nobody waits for it */
 };
@@ -44,7 +43,7 @@ int runner_run(struct runner *r, const struct peer *caller, const char *command,
 	_cleanup_(mem_freep) struct command_process *p = mem_new(struct command_process);
 	const char *const argv[] = { r->conf.program, PROTO_TASK_OPTION, NULL };
 	struct child_spec spec = { .argv = argv,
-				   .ret_pid = &p->pid,
+				   .ret_pid = &p->caller.pid,
 				   .out_max = OUTPUT_MAX,
 				   .deadline_us = caller->only_reads ? READ_US : 0 };
 	_cleanup_(buf_free) struct buf input = { 0 };
@@ -81,10 +80,10 @@ void runner_abandon(struct runner *r, const void *ctx)
 	}
 }
 
-const struct peer *commands_caller_of(const struct runner *r, int pid)
+struct peer *runner_command_caller(const struct runner *r, int pid)
 {
 	for (size_t i = 0; i < r->commands.n; i++)
-		if (r->commands.v[i]->pid == pid)
+		if (r->commands.v[i]->caller.pid == pid)
 			return &r->commands.v[i]->caller;
 	return NULL;
 }

@@ -157,7 +157,7 @@ const struct peer *runner_caller_of(const struct runner *r, int pid)
 	for (size_t i = 0; i < r->processes.n; i++)
 		if (r->processes.v[i]->child && r->processes.v[i]->pid == pid)
 			return &r->processes.v[i]->caller;
-	return commands_caller_of(r, pid);
+	return runner_command_caller(r, pid);
 }
 
 static void reported(void *ctx, const struct err *err, uint64_t index)

@@ -54,6 +54,8 @@ int runner_run(struct runner *r, const struct peer *caller, const char *command,
 void runner_abandon(struct runner *r, const void *ctx);
 /* If the runner has started process @pid: for whom, with `is_delegate` set. Else NULL. */
 const struct peer *runner_caller_of(const struct runner *r, int pid);
+/* The same for those of runner_run, whose conditions may be changed. */
+struct peer *runner_command_caller(const struct runner *r, int pid);
 
 /* Reads up to PROTO_LOG_PART bytes from @offset on; as side_call. The answer -ENOENT: the node has no such log. */
 int runner_read_log(struct runner *r, const struct task *t, uint64_t offset, side_answer_fn *done,

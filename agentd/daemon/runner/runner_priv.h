@@ -20,7 +20,6 @@ struct runner {
 void runner_input_out(const struct runner *r, const struct peer *caller, const char *command,
 		      const char *follower, struct buf *out);
 
-const struct peer *commands_caller_of(const struct runner *r, int pid);
 void commands_close(struct runner *r);
 
 void logs_open(struct runner *r);

@@ -123,13 +123,12 @@ static bool asks_for(struct exchange *x, const char *verb, const char *pattern)
 	return !strcmp(x->verb, verb) && route_matches(pattern, path, x->values);
 }
 
-static void identified(struct exchange *x, json_t *reply)
+static void serve_systems(struct exchange *x)
 {
 	bool shows = asks_for(x, "GET", SYSTEMS "/{name}"),
 	     acts = asks_for(x, "POST", SYSTEMS "/{name}" RESET);
 	const char *guest = jsonr_str(x->values, "name");
 
-	STRCPY(x->caller.user, jsonr_str(json_object_get(reply, "result"), "name"));
 	if (asks_for(x, "GET", SYSTEMS))
 		exchange_read(x, METHOD_GUEST_LIST, NULL, list_systems);
 	else if (!shows && !acts)
@@ -168,7 +167,7 @@ void serve_redfish(struct exchange *x)
 				 "RootService", "Name", "Domus", "RedfishVersion", "1.1.0",
 				 "Systems", "@odata.id", SYSTEMS));
 	else if (take_credential(x))
-		exchange_read(x, METHOD_WHOAMI, NULL, identified);
+		serve_identify(x, serve_systems);
 	else
 		respond_problem(
 			x, MHD_HTTP_UNAUTHORIZED,

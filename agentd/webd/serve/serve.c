@@ -73,12 +73,6 @@ static void decode_and_handle(struct exchange *x)
 		handlers[x->route->kind](x);
 }
 
-static void identified(struct exchange *x, json_t *reply)
-{
-	STRCPY(x->caller.user, jsonr_str(json_object_get(reply, "result"), "name"));
-	decode_and_handle(x);
-}
-
 static bool take_credential(struct exchange *x)
 {
 	const char *header = exchange_header(x, "Authorization");
@@ -169,7 +163,7 @@ void serve(struct exchange *x)
 	else if (x->route && !route_needs_credential(x->route))
 		decode_and_handle(x);
 	else if (x->route && take_credential(x))
-		exchange_read(x, METHOD_WHOAMI, NULL, identified);
+		serve_identify(x, decode_and_handle);
 	else if (x->route)
 		respond_problem(x, MHD_HTTP_UNAUTHORIZED,
 				"send a token of `domus token create` as \"Authorization: Bearer "

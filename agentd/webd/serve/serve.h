@@ -16,6 +16,9 @@ void serve(struct exchange *x);
 json_t *serve_conditions(const struct exchange *x, json_t *params);
 bool serve_flag(const struct exchange *x, const char *name);
 
+/* identify.c. Sets the caller's user from its token, and calls @known; or refuses. */
+void serve_identify(struct exchange *x, void (*known)(struct exchange *x));
+
 /* method.c. result responds with a reply's result, as the route describes it. */
 void serve_method(struct exchange *x);
 void serve_visit(struct exchange *x);
