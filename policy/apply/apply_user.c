@@ -238,6 +238,7 @@ int apply_guest_group(struct model *m, const struct command *c, struct err *ret_
 		return 0;
 	STRCPY(g->group, group);
 	g->grouped = g->revision = m->index;
+	g->grouped_us = m->time_us;
 	event_add(m, g->name, *group ? NOTICE(GUEST_GROUPED, group) : NOTICE(GUEST_UNGROUPED));
 	return 0;
 }

@@ -87,6 +87,23 @@ def test_nodes_pools_and_formats(site: Cluster) -> None:
     wait_for(lambda: all(node["usage"] for node in domus(n1, "top", "--node", "*")), 30, "a node has no figures")
 
 
+def test_a_limited_user_sees_no_load_from_before_its_group(site: Cluster) -> None:
+    n1 = site.node("n1")
+    domus(n1, "guest", "create", "-", stdin=json.dumps({"name": "lent", "memory_mib": 32}))
+    before = more_than(n1, {}, "lent")
+    domus(n1, "guest", "group", "lent", "shop")
+    domus(n1, "user", "create", "anna", "groups=shop")
+    token = n1.exec("domus", "token", "create", "anna/top").stdout.strip()
+
+    def seconds() -> list[int]:
+        said = n1.exec("env", f"DOMUS_TOKEN={token}", "domus", "top", "--since", "20min", "--json").stdout
+        (series,) = json.loads(said)["result"]["series"]
+        values = series["metrics"].get("cpu_us_per_s", {}).get("values", [])
+        return [series["since_us"] // 10**6 + i for i, value in enumerate(values) if value is not None]
+    assert min(wait_for(seconds, 60, "anna sees no load", 0.3)) > max(before)
+    domus(n1, "guest", "destroy", "lent")
+
+
 def info(site: Cluster, guest: str, key: str, wanted: object) -> dict:
     """Waits until all nodes show that."""
     def find() -> list[dict] | None:

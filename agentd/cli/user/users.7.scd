@@ -68,7 +68,7 @@ A guest belongs to at most one group, which only an admin sets. A group exists a
 It follows a guest through a rename and a restore in place. A clone, a template's instance and a guest that is restored after its deletion have none.
 
 A viewer or a user can be limited to groups. For it no other guest exists, and *status*, *why*, plans, nodes, storage and backups are refused.
-It sees its guests' events from the time when they joined the group or were last renamed. A reason may name a node, or another guest that a rule mentions.
+It sees its guests' events from the time when they joined the group or were last renamed, and their failures, last migration and load from when they joined it. A reason may name a node, or another guest that a rule mentions.
 The console of a guest on another node needs *ssh* to that node, or *--url*.
 When a user loses the right to a guest, its *guest console* or *guest vnc* is disconnected, says so, and exits with 8.
 
