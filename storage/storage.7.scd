@@ -250,6 +250,8 @@ Each logical volume carries the cluster's metadata as tags, for _lvs -o +tags_ a
 :< the volume is a linked clone of that one
 |  _domus.owner=NODE:EPOCH_
 :< the id of the last owner, and the epoch; written once the volume has been mapped for 20 s
+|  _domus.stamp=NUMBER_
+:< identifies the copy or import that created it, so that a cancelled one deletes only its own volume
 |  _domus.old-from=SECTOR_
 :< the volume is still being created or grown; no guest sees the data after that sector
 

@@ -144,8 +144,8 @@ struct storage_work {
 	struct storage_link link;
 	bool remains; /* of REMOVE: only what a creation has left half made goes; a whole volume stays (-ENOENT) */
 	/*
-	 * Of CREATE, and of REMOVE with @remains: a wall time that only this creation has; 0: none. A pool of files
-	 * counts a whole volume among the remains if that creation has made it and nobody has written to it.
+	 * Of CREATE, and of REMOVE with @remains: a wall time that only this creation has; 0: none. A whole
+	 * volume is among the remains if that creation has made it and nobody has used it.
 	 */
 	uint64_t stamp_us;
 };

@@ -101,6 +101,8 @@ static void tags_in(const json_t *row, uint64_t size, struct lvm_volume *ret)
 		ret->clean = ret->old;
 	tag_in(row, LVM_TAG_BASE, ret->base, sizeof(ret->base));
 	tag_in(row, LVM_TAG_OWNER, ret->owner, sizeof(ret->owner));
+	if (!tag_number(row, LVM_TAG_STAMP, &ret->stamp_us))
+		ret->stamp_us = 0;
 }
 
 /* Adds an id without its dashes. */

@@ -16,13 +16,14 @@
  * What we know of a volume stands in its tags, so that it is there for all nodes, and for people who ask lvs.
  * OLD: from that sector on something of others may still stand in it; it is there while the volume is made or grown.
  * SIZE: bytes, as its guest sees it. FORMAT: none is raw. BASE: of a thin copy, the volume that holds the rest.
- * OWNER: NODE:EPOCH of the last one that had it alone.
+ * OWNER: NODE:EPOCH of the last one that had it alone. STAMP: the stamp_us of the copy or import that made it.
  */
 #define LVM_TAG_OLD    "domus.old-from="
 #define LVM_TAG_SIZE   "domus.size="
 #define LVM_TAG_FORMAT "domus.format="
 #define LVM_TAG_BASE   "domus.base="
 #define LVM_TAG_OWNER  "domus.owner="
+#define LVM_TAG_STAMP  "domus.stamp="
 
 /* The options by which lvm reports what lvm_volume_of reads: `lvm pvs --segments` with these. */
 #define LVM_VOLUME_FIELDS \
@@ -53,6 +54,7 @@ struct lvm_volume {
 	char format[8]; /* "qcow2"; "": raw */
 	char base[STORAGE_NAME_MAX];
 	char owner[48];
+	uint64_t stamp_us; /* 0: none */
 	bool locked; /* its group is lvmlockd's */
 	VEC(struct lvm_piece) pieces;
 	VEC(struct lvm_name) kept; /* volumes that are snapshots of it */

@@ -233,7 +233,7 @@ static void size_tag(uint64_t size, char ret[static TAG_SIZE])
 static int make(struct lvm_job *j, uint64_t size, uint64_t takes, const char *format,
 		const char *base, struct err *ret_err)
 {
-	char text[32], seen[TAG_SIZE], image[TAG_SIZE], of[TAG_SIZE];
+	char text[32], seen[TAG_SIZE], image[TAG_SIZE], of[TAG_SIZE], stamp[TAG_SIZE];
 	const char *words[LVM_ARGS_MAX - 8] = { "-an",
 						"-Zn",
 						"-Wn",
@@ -260,6 +260,11 @@ static int make(struct lvm_job *j, uint64_t size, uint64_t takes, const char *fo
 	if (*base) {
 		words[n++] = "--addtag";
 		words[n++] = of;
+	}
+	if (j->work.stamp_us) {
+		snprintf(stamp, sizeof(stamp), LVM_TAG_STAMP "%" PRIu64, j->work.stamp_us);
+		words[n++] = "--addtag";
+		words[n++] = stamp;
 	}
 	words[n++] = j->lvm->group;
 	j->made = j->on;
@@ -332,10 +337,16 @@ static int need_begin(struct lvm_job *j, struct err *ret_err)
 	return is_made(j->on) ? 0 : err_set(ret_err, -ENOENT, "there is no such volume");
 }
 
+/* The creation that is undone has made it, and no guest has had it. */
+static bool has_stamp(const struct lvm_job *j)
+{
+	return j->work.stamp_us && j->on->found.stamp_us == j->work.stamp_us && !j->on->found.owner[0];
+}
+
 /* One that is half made, or half grown, will do too. */
 static int need_any_begin(struct lvm_job *j, struct err *ret_err)
 {
-	if (j->work.remains && is_made(j->on))
+	if (j->work.remains && is_made(j->on) && !has_stamp(j))
 		return err_set(ret_err, -ENOENT, "nothing half made has that name");
 	return j->on->there ? 0 : err_set(ret_err, -ENOENT, "there is no such volume");
 }

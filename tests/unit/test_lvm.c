@@ -92,6 +92,16 @@ static void test_remove(void **state)
 	assert_string_equal(buf_cstr(&f->story), "pvs\n" UNMAP);
 	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(NEW), { 0 } }), 0);
 	assert_non_null(strstr(buf_cstr(&f->story), "lvremove"));
+	/* Unless it has the stamp of that creation, and no guest has had it. */
+	w.stamp_us = 1798500000000007;
+	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(VOLUME("")), { 0 } }), -ENOENT);
+	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(VOLUME("domus.stamp=1798500000000006")), { 0 } }), -ENOENT);
+	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(VOLUME("domus.stamp=1798500000000007,domus.owner=1:1")), { 0 } }), -ENOENT);
+	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(VOLUME("domus.stamp=1798500000000007")), { 0 } }), 0);
+	assert_non_null(strstr(buf_cstr(&f->story), "lvremove"));
+	w = (struct storage_work){ .op = STORAGE_CREATE, .volume = "v", .size = 8 * MIB, .stamp_us = w.stamp_us };
+	assert_int_equal(work(f, &w, (struct answer[]){ REPORTS(GROUP), REPORTS(NEW), { 0 } }), 0);
+	assert_non_null(strstr(buf_cstr(&f->story), " --addtag domus.stamp=1798500000000007 vg\n"));
 }
 
 static void test_resize(void **state)

@@ -67,7 +67,6 @@ These stay:
 
 - The finished steps of *apply* and *cluster restore*.
 - Adopted volumes, and all that existed before the task. A restore replaces volumes in one last step.
-- A logical volume whose copy was completed just as the task ended. *pool check* reports it; remove it before the next try.
 - A guest that was started. The cluster finishes its installation, but without *--timeout*.
 
 A delete that has removed its guest or template is completed, also after a cancel.
