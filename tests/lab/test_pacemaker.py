@@ -85,7 +85,10 @@ def test_the_cable_of_a_migration_is_cut(pcmk: Pacemaker, cluster: Cluster) -> N
     failure = wait_for(pcmk.failures, 60, "the migration does not fail", 0.1)[0]
     assert failure["task"] == "migrate_to" and "migration of web1 to n3 failed" in cluster.guest()["reason"]
     wait_for(lambda: not pcmk.failures(), 60, "the failure is not cleaned up", 0.2)
+    pcmk.run("crm_resource", "--wait")      # for the probes that follow a cleanup
+    assert pcmk.wait_on("web1") == "n2" and cluster.page().boot == boot
     pcmk.run("crm_resource", "-r", "web1", "-d", "node_ip_attribute")
+    pcmk.run("crm_resource", "--wait")
     set_parameter(pcmk, "migration_speed", "0")
     assert pcmk.wait_on("web1") == "n2" and cluster.page().boot == boot
 
