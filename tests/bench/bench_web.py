@@ -30,8 +30,11 @@ from labkit import Lab, domus  # noqa: E402
 from webkit import PREFIX, ROLES, Screen, Web, until  # noqa: E402
 
 RUNS = int(os.environ.get("RUNS") or 5)
-GUESTS, STREAMS, LOAD_S, PICTURES = 300, 500, 5, 100
+GUESTS, STREAMS, LOAD_S, PICTURES = 300, 500, 5, 40
 READS = ("/status", "/guests", "/guests?limit=50", "/nodes", "/events", *(f"/guests/g{number}" for number in range(5)))
+# QEMU sends a picture every 30 ms, which is 7 MiB/s of a text screen, and of a still screen only every 3 s.
+# So this boot sector sets the VESA mode of 1280x1024, and changes a pixel at each tick.
+WIDE_SCREEN = (bytes.fromhex("b8024f bb1b01 cd10 6800a0 1f fb f4 fe060000 ebf8").ljust(510, b"\0") + b"\x55\xaa").ljust(1 << 20, b"\0")
 SCRIPT = """
 wrk.headers["Authorization"] = "Bearer %s"
 paths, n = {%s}, 0
@@ -124,7 +127,8 @@ def prepare_failover(web):
 
 
 def measure_relay(web, figures):
-    screen = Screen(web.admin.console("echo", "vnc"))
+    screen = Screen(web.admin.console("wide", "vnc"))
+    assert screen.size == bytes.fromhex("0500 0400")
     began = time.monotonic()
     total = sum(screen.picture() for _ in range(PICTURES))
     figures.add("relay.mib_per_s", "MiB/s", total / (1 << 20) / (time.monotonic() - began))
@@ -137,12 +141,18 @@ def measure(web, figures):
     tokens = [*ROLES, web.token("viewer/second")]
     for address in addresses:
         web.cluster.lab.switch.exec("ip", "address", "add", f"{address}/24", "dev", "br0")
-    for number in range(GUESTS - 1):
+    web.admin("PUT /uploads/wide", WIDE_SCREEN)
+    web.admin("POST /volumes/default/wide/import", image="/uploads/wide")
+    web.admin("POST /guests", name="wide", memory_mib=32, disks=[{"volume": "wide"}])
+    web.admin("POST /guests/wide/start", on="n3")
+    for number in range(GUESTS - 2):
         domus(n1, "guest", "define", "-", stdin=f'{{"name": "g{number}", "memory_mib": 32, "nics": [{{"bridge": "br0"}}]}}')
     web.echo_guest("echo")
     for _ in range(RUNS):
-        prepare_failover(web)
         measure_relay(web, figures)
+    web.admin("POST /guests/wide/stop", now=True)
+    for _ in range(RUNS):
+        prepare_failover(web)
         quiet = time_failover(web)
         prepare_failover(web)
         with streams(web, addresses, tokens) as connections:
