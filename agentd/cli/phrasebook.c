@@ -125,6 +125,7 @@ const char *phrasebook_option(const char *option)
 		{ "--live, --online",
 		  "leave it out: migrations and changes are live where they can be" },
 		{ "--persistent", "leave it out: a guest stays defined" },
+		{ "--url, --host", "put it before the command, as in `domus --url URL status`" },
 		{ "--cdrom", "use --media" },
 		{ "--location", "use --netboot" },
 		{ "--config", "use --later" },

@@ -112,7 +112,7 @@ static enum reply_code not_connected(int err, const char *service, struct err *r
 		return REPLY_BUSY;
 	}
 	err_set(ret_err, -err,
-		"no agent answers here as \"%s\" (%s); is domus-agentd running on this node? On a new host run `domus setup`; from another machine use `domus --host NODE ...`",
+		"no agent answers here as \"%s\" (%s); is domus-agentd running on this node? On a new host run `domus setup`; from another machine use `domus --host NODE ...`, or `domus login`",
 		service, strerror(err));
 	return REPLY_NO_AGENT;
 }

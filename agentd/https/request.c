@@ -37,7 +37,10 @@ json_t *https_failure(const struct https *h, CURLcode code)
 	json_t *refusal;
 
 	buf_printf(&text, "%s: %s", h->url, h->error[0] ? h->error : curl_easy_strerror(code));
-	if (is_untrusted)
+	if (code == CURLE_SSL_CACERT_BADFILE && getenv("DOMUS_CA_FILE"))
+		buf_printf(&text, "; %s must be as `domus web authority` prints it",
+			   getenv("DOMUS_CA_FILE"));
+	else if (is_untrusted)
 		buf_str(&text,
 			"; see `domus login`, and for the certificate's names `domus web on`");
 	refusal = translate_refusal(REPLY_NO_AGENT, text.data);

@@ -57,6 +57,8 @@ class TestClients:
         assert fingerprint in run("login", web.url(), stdin=token, status=4)
         run("login", web.url("n2"), "--sha256", fingerprint, stdin=token, status=4)
         run("login", web.cluster.node("n1").address, "--sha256", fingerprint.lower(), stdin=token)
+        run("login", web.url(), stdin=token)
+        assert "before the command" in run("status", "--url", web.url(), status=2)
         assert (tmp_path / "config/domus/logins.json").stat().st_mode & 0o077 == 0
         uploads = web.client("operator")("GET /uploads")
         run("apply", ".")
@@ -66,6 +68,15 @@ class TestClients:
         assert json.loads(installed)["result"]["name"] == "far" and web.client("operator")("GET /uploads") == uploads
         web.cluster.wait_guest("far", state="running")
         wait_for(lambda: "?" in run("guest", "console", "far", stdin="?"), 30, "the console does not answer")
+        with subprocess.Popen(switch.command(*far, "guest", "console", "far"), env=switch.environment(), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                              bufsize=0) as console:
+            console.stdin.write(b"?")
+            assert console.stdout.read(1)
+            web.cluster.node("n1").daemon("webd", "kill")
+            status = console.wait(60)
+        web.cluster.node("n1").daemon("webd", "start")
+        web.await_nodes()
+        assert status == 7
         run("guest", "screenshot", "far", "far.png")
         assert (tmp_path / "far.png").read_bytes().startswith(b"\x89PNG")
         assert "no such guest" in run("guest", "clone", "none", "other", status=3)
@@ -73,7 +84,8 @@ class TestClients:
 
         web.echo_guest("source")
         for number, state in ((signal.SIGINT, "cancelled"), (signal.SIGHUP, "done")):
-            with held(web.cluster.disk("source")), subprocess.Popen(switch.command(*far, "guest", "clone", "source", "afar"), env=switch.environment()) as clone:
+            command = switch.command(*far, "guest", "clone", "source", "afar")
+            with held(web.cluster.disk("source")), subprocess.Popen(command, env=switch.environment()) as clone:
                 wait_for(lambda: web.admin("GET /volumes?state=creating"), 30, "no copy begins", 0.05)
                 clone.send_signal(number)
             await_none(web.cluster)

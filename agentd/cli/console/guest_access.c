@@ -91,6 +91,9 @@ int reach_close(struct cli *cli, struct reach_socket s)
 	close(s.fd);
 	if (s.is_lent && has_hung_up)
 		cli_try(cli, METHOD_GUEST_CONSOLE, json_pack("{s:s}", "name", cli->args[0]), &r);
+	if (cli->io->url && (r.code == REPLY_NO_AGENT || r.code == REPLY_UNKNOWN))
+		return cli_fail(cli, REPLY_NO_AGENT, "guest %s: lost the connection to %s",
+				cli->verb->name, cli->io->url);
 	if (r.code != REPLY_DENIED && r.code != REPLY_NOT_FOUND)
 		return 0;
 	return cli_fail(

@@ -48,5 +48,7 @@ int clone_check_new(struct cli *cli, const char *name);
 
 cli_fn guest_set, guest_edit, guest_disk, guest_nic, guest_media, guest_clone, guest_delete,
 	guest_undefine;
+/* Only the question of guest_delete with --disks. 0: agreed. */
+cli_fn guest_delete_ask;
 
 #endif

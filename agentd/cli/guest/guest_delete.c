@@ -82,6 +82,18 @@ static int ask(struct cli *cli, const struct buf *names)
 	return cli_error(cli, EXIT_REFUSED, "guest delete: cancelled; %s stays", cli->args[0]);
 }
 
+int guest_delete_ask(struct cli *cli)
+{
+	_cleanup_(buf_free) struct buf names = { 0 };
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	made_volumes own = { 0 };
+	int ret = cli_call(cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", cli->args[0]), &r);
+
+	ret = ret ?: list_own(cli, r.result, &own, &names) ?: ask(cli, &names);
+	vec_free(&own);
+	return ret;
+}
+
 static void name_memory(struct cli *cli, const json_t *guest)
 {
 	const json_t *kept;

@@ -252,7 +252,7 @@ static const json_t *first_with_data(const json_t *series)
 void top_print_overview(struct cli *cli, const json_t *series)
 {
 	if (!first_with_data(series)) {
-		cli_say(cli, "no history for that time");
+		cli_say(cli, "no history for that time; it begins within two minutes of a start");
 		return;
 	}
 	print_span(cli, first_with_data(series));

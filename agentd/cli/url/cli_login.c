@@ -76,7 +76,9 @@ static int confirm(struct cli *cli, const char *url, const char *fingerprint)
 static int log_in(struct cli *cli, const char *url, const struct client *c, json_t *logins)
 {
 	json_t *all = json_object_get(logins, "logins");
-	const char *authority = cli_flag(cli, OPT_SHA256) ? "none" : "";
+	const char *authority = cli_flag(cli, OPT_SHA256)
+					? "none"
+					: cli_str(json_object_get(all, url), "authority");
 	_cleanup_(reply_clear) struct reply r = { 0 };
 	json_auto_t *seen = NULL;
 	int ret;
@@ -84,13 +86,14 @@ static int log_in(struct cli *cli, const char *url, const struct client *c, json
 	ask_who(url, authority, *c, &r);
 	seen = json_incref(json_object_get(r.root, "certificate"));
 	ret = seen ? confirm(cli, url, cli_str(seen, "fingerprint")) : 0;
-	if (ret == 0 && seen)
-		ask_who(url, cli_str(seen, "authority"), *c, &r);
+	if (ret == 0 && seen) {
+		authority = cli_str(seen, "authority");
+		ask_who(url, authority, *c, &r);
+	}
 	if (ret || r.code != REPLY_OK)
 		return ret ?: cli_tell_refusal(cli, &r);
 	json_object_set_new(all, url,
-			    json_pack("{s:s, s:s}", "token", c->token, "authority",
-				      cli_str(seen, "authority")));
+			    json_pack("{s:s, s:s}", "token", c->token, "authority", authority));
 	json_object_set_new(logins, "default", json_string(url));
 	ret = logins_store(cli, logins);
 	if (ret == 0 && !cli_json(cli, &r))

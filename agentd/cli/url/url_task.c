@@ -3,6 +3,7 @@
  * the question is asked beforehand, and its output comes from its log. */
 #include "url.h"
 
+#include "cli/guest/change.h"
 #include "cli/rollback.h"
 #include "cli/task/task_show.h"
 #include "cli/text.h"
@@ -101,6 +102,8 @@ static int ask(struct cli *cli)
 
 	if (!(cli->verb->options & OPT(YES)) || !cli->io->in_tty || cli_flag(cli, OPT_YES))
 		return 0;
+	if (cli->verb->run == guest_delete && cli->n_args == 1 && !strpbrk(cli->args[0], "*?["))
+		return guest_delete_ask(cli);
 	if (has_plan) {
 		cli->options[OPT_DRY_RUN] = "";
 		ret = cli->verb->run(cli);
@@ -121,6 +124,13 @@ struct watcher {
 	bool has_cancelled;
 };
 
+/* A log has both outputs. Each line of the JSON begins with a brace or a blank. */
+static bool is_of_stderr(const struct cli *cli, const char *line)
+{
+	return cli_flag(cli, OPT_JSON) ? !strchr("{} ", *line)
+				       : !strncmp(line, ERROR_MARK, strlen(ERROR_MARK));
+}
+
 static void print_line(struct cli *cli, struct buf *line)
 {
 	_cleanup_(buf_free) struct buf safe = { 0 };
@@ -129,9 +139,8 @@ static void print_line(struct cli *cli, struct buf *line)
 	if (cli->io->out_tty && !cli_flag(cli, OPT_JSON))
 		fputs("\r\033[K", cli->io->out);
 	fflush(cli->io->out);
-	fprintf(strncmp(buf_cstr(line), ERROR_MARK, strlen(ERROR_MARK)) != 0 ? cli->io->out
-									     : cli->io->err,
-		"%s\n", buf_cstr(&safe));
+	fprintf(is_of_stderr(cli, buf_cstr(line)) ? cli->io->err : cli->io->out, "%s\n",
+		buf_cstr(&safe));
 	fflush(cli->io->out);
 	buf_clear(line);
 }

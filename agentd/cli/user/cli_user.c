@@ -143,7 +143,8 @@ static void tell_user(struct cli *cli, bool is_new)
 		cli_error(cli, 0, "warning: this node has no Unix account %s", name);
 	if (is_new && !cli_bool(user, "unix"))
 		cli_say(cli,
-			"it needs a token (`domus token create %s/NAME`), or unix=true for the "
+			"it needs a token (`domus token create %s/NAME`), a password, or unix=true "
+			"for the "
 			"Unix account %s",
 			name, name);
 }
