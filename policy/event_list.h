@@ -655,7 +655,8 @@ EVENT(CAUSE_MEMORY_UNUSED, "cause.memory-unused", NONE, "no guest needs this mem
 EVENT(CAUSE_ADOPTED, "cause.adopted", NONE, "adopted from the pool")
 EVENT(CAUSE_CANCELLED, "cause.cancelled", NONE, "its creation was cancelled")
 EVENT(CAUSE_TASK_NODE_GONE, "cause.task-node-gone", NONE, "its node {node} went down", "@node")
-EVENT(CAUSE_TASK_AGENT_GONE, "cause.task-agent-gone", NONE, "its agent was restarted")
+EVENT(CAUSE_TASK_AGENT_GONE, "cause.task-agent-gone", NONE,
+      "its agent was restarted, or lost its majority before the task began")
 EVENT(CAUSE_TASK_KILLED, "cause.task-killed", NONE, "its process was killed by signal {signal}",
       "#signal")
 EVENT(CAUSE_TASK_ABANDONED, "cause.task-abandoned", NONE,

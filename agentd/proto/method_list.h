@@ -77,9 +77,10 @@ METHOD(COMMAND_READ, command_read, "command.read", READ,
        NEEDS_AS(OBJECT, "command", data), MAY(NAME, name), IF_REVISION)
 #include "proto/method_list_web.h"
 
-METHOD(WHOAMI, whoami, "whoami", READ, "{name, role, groups, token, account} of the caller")
+METHOD(WHOAMI, whoami, "whoami", READ,
+       "{name, role, groups, login, totp, token, account} of the caller")
 METHOD(USER_LIST, user_list, "user.list", ADMIN,
-       "[{name, role, groups, unix}]; groups: null for no limit")
+       "[{name, role, groups, unix, login, totp}]; groups: null for no limit")
 METHOD(USER_CREATE, user_create, "user.create", ADMIN,
        "see domus-users(7); groups: names, by commas, or all", NEEDS(NAME, name), MAY(NAME, role),
        MAY(TEXT, groups), MAY_AS(BOOL, "unix", is_unix), KEY)

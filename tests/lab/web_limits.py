@@ -100,7 +100,7 @@ class TestLimits:
         web.client(None, "n3")("POST /cluster/arm", headers={"Cookie": cookie, "Origin": web.url("n3"), "X-Forwarded-For": "192.0.2.9"})
         for origin in ("null", web.url("n2"), web.url().replace("8443", "8444")):
             nobody("POST /cluster/disarm", headers={"Cookie": cookie, "Origin": origin}, status=403)
-        assert next(one for one in domus(n1, "audit") if one["method"] == "arm")["from"].endswith(".254")
+        assert [one["from"][-4:] for one in domus(n1, "audit", "--user", "admin") if one["method"] == "arm"] == [".254"]
         nobody("DELETE /session", headers={"Cookie": cookie})
         nobody("GET /session", headers={"Cookie": cookie}, status=401)
 

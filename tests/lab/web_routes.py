@@ -387,8 +387,8 @@ class TestRoutes:
         tour_rules(api)
         tour_access(web, web.admin)
         tour_cluster(web, api)
-        for path in ("/check", "/outline", "/ledger", "/audit", "/web", "/metrics", "/openapi.json", "/events?max=200", "/volumes", "/tasks",
-                     f"/requests/1:{api('GET /nodes/n1')['incarnation']}:{1 << 63}"):
+        for path in ("/check", "/outline", "/ledger", "/audit", "/web", "/metrics", "/openapi.json", "/events?max=200", "/volumes", "/tasks"):
             api(f"GET {path}")
+        assert api(f"GET /requests/99:{api('GET /nodes/n1')['incarnation']}:1")["outcome"] == "not-seen"
         assert {one["operationId"] for key, one in web.operations.items() if min(web.seen.get(key, [999])) >= 400} == ONLY_REFUSED
         assert len({one["operationId"] for one in web.operations.values()}) == len(web.operations)

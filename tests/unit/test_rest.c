@@ -141,7 +141,10 @@ static void test_headers(void **state)
 		     header_revision("\"7\", \"8\"", &at));
 	assert_true(header_has("wait=5, Respond-Async", "respond-async") &&
 		    !header_has("websockets", "websocket"));
-	assert_true(header_is_origin("https://n1", "N1:443"));
+	assert_true(header_is_origin("https://n1", "N1:443") &&
+		    header_is_origin("https://n1:443", "n1"));
+	assert_false(header_is_origin("https://n1:8443", "n1") ||
+		     header_is_origin("https://n10", "n1"));
 	assert_false(header_is_origin("https://n1", "n1:8443") ||
 		     header_is_origin("http://n1", "n1") || header_is_origin("https://n1", "n10") ||
 		     header_is_origin("null", "n1") || header_is_origin("https://n1", NULL));

@@ -62,10 +62,16 @@ bool header_has(const char *value, const char *word)
 	return false;
 }
 
+/* @longer may name the default port. */
+static bool is_same_host(const char *shorter, const char *longer)
+{
+	return *shorter && skip(&longer, shorter) && (!*longer || !strcmp(longer, ":443"));
+}
+
 bool header_is_origin(const char *value, const char *host)
 {
-	return skip(&value, "https://") && *value && skip(&host, value) &&
-	       (!*host || !strcmp(host, ":443"));
+	return host && skip(&value, "https://") &&
+	       (is_same_host(value, host) || is_same_host(host, value));
 }
 
 bool header_last_address(const char *value, char ret[static INET6_ADDRSTRLEN])

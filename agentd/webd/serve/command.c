@@ -53,9 +53,22 @@ static void find_task(struct exchange *x, json_t *reply)
 
 /* ---- tasks ---- */
 
+static void describe_failure(const struct exchange *x, const json_t *task, struct buf *out)
+{
+	const char *state = jsonr_str(task, "state"), *result = jsonr_str(task, "result");
+
+	if (strcmp(state, "failed") != 0 || !*result)
+		buf_printf(out, "task %" PRIu64 " is %s%s", jsonr_u64(task, "id"), state,
+			   *result ? ": " : "");
+	buf_str(out, result);
+	if (exchange_header(x, "Idempotency-Key"))
+		buf_str(out, " (a new try needs a new Idempotency-Key)");
+}
+
 /* Without its log a task still has an outcome. */
 static void respond_with_task(struct exchange *x, json_t *log)
 {
+	_cleanup_(buf_free) struct buf text = { 0 };
 	json_auto_t *refusal = NULL;
 	json_t *task = x->state;
 
@@ -65,12 +78,9 @@ static void respond_with_task(struct exchange *x, json_t *log)
 		respond_json(x, MHD_HTTP_OK, task);
 		return;
 	}
+	describe_failure(x, task, &text);
 	refusal = translate_refusal(reply_code_of_exit((int)jsonr_u64(task, "exit_code") ?: 1),
-				    jsonr_str(task, "result"));
-	if (strcmp(jsonr_str(task, "state"), "failed") != 0 || !*jsonr_str(task, "result"))
-		json_object_set_new(refusal, "error",
-				    json_sprintf("task %" PRIu64 " is %s", jsonr_u64(task, "id"),
-						 jsonr_str(task, "state")));
+				    text.data);
 	json_object_set(refusal, "result", task);
 	respond_refusal(x, refusal);
 }

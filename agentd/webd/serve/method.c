@@ -19,8 +19,10 @@ static json_t *view_of(const struct exchange *x, json_t *reply)
 
 	if (view)
 		return view;
-	if (route_is_list(x->route))
-		result = page = translate_list(x->route, x->values, result, &total);
+	if (route_is_list(x->route)) {
+		page = translate_list(x->route, x->values, result, &total);
+		result = page;
+	}
 	view = json_pack("{s:o, s:I}", "bytes",
 			 respond_render(x->route->member ? json_object_get(result, x->route->member)
 							 : result),

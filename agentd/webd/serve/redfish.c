@@ -47,6 +47,12 @@ static bool may_see(const struct exchange *x, const char *guest)
 	return !strcmp(login, guest) || !strcmp(login, "*");
 }
 
+static void refuse_login(struct exchange *x)
+{
+	respond_problem(x, MHD_HTTP_FORBIDDEN,
+			"the user name must be the guest's name, or * for all guests");
+}
+
 static void list_systems(struct exchange *x, json_t *reply)
 {
 	json_t *members = json_array(), *guest;
@@ -56,6 +62,11 @@ static void list_systems(struct exchange *x, json_t *reply)
 		if (may_see(x, jsonr_str(guest, "name")))
 			json_array_append_new(members, json_pack("{s:s+}", "@odata.id", SYSTEMS "/",
 								 jsonr_str(guest, "name")));
+	if (!json_array_size(members) && !may_see(x, "*")) {
+		json_decref(members);
+		refuse_login(x);
+		return;
+	}
 	answer(x, MHD_HTTP_OK,
 	       json_pack("{s:s, s:s, s:s, s:i, s:o}", "@odata.id", SYSTEMS, "@odata.type",
 			 "#ComputerSystemCollection.ComputerSystemCollection", "Name", "Guests",
@@ -134,8 +145,7 @@ static void serve_systems(struct exchange *x)
 	else if (!shows && !acts)
 		respond_problem(x, MHD_HTTP_NOT_FOUND, "there is no such resource");
 	else if (!may_see(x, guest))
-		respond_problem(x, MHD_HTTP_FORBIDDEN,
-				"the user name must be this guest's name, or * for all guests");
+		refuse_login(x);
 	else if (acts)
 		reset(x, guest);
 	else

@@ -153,8 +153,8 @@ void serve(struct exchange *x)
 	take_address(x);
 	if (is_from_another_site(x))
 		respond_problem(x, MHD_HTTP_FORBIDDEN,
-				"requests from another origin are refused; a proxy must pass the "
-				"header Host on");
+				"requests from another origin are refused: Origin must be https:// "
+				"and the header Host, which a proxy must pass on");
 	else if (is_ambiguous(x->target))
 		respond_problem(x, MHD_HTTP_BAD_REQUEST,
 				"a path cannot have %%2F, and no URL %%00");
