@@ -33,4 +33,5 @@ logout.addEventListener("submit", (event) => {
   event.preventDefault();
   request("DELETE");
 });
+window.addEventListener("hashchange", begin);
 begin();
