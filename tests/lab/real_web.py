@@ -56,7 +56,8 @@ def test_opentofu(web, tmp_path):
 
     def run(*words, status=0):
         done = web.cluster.lab.switch.exec(*as_client(web, f"TF_VAR_url={web.url()}", f"TF_VAR_token={web.tokens['operator']}",
-                                                      f"TF_VAR_ca_file={web.authority}", tofu, f"-chdir={tmp_path}", *words, "-no-color"), check=False, timeout=300)
+                                                      f"TF_VAR_ca_file={web.authority}", tofu, f"-chdir={tmp_path}", *words, "-no-color"),
+                                           check=False, timeout=300)
         assert done.returncode == status, done.stdout + done.stderr
     run("init", f"-plugin-dir={tmp_path}/plugins")
     for memory in (256, 320):
