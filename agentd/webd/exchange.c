@@ -3,7 +3,7 @@
 #include "exchange.h"
 
 #include "respond.h"
-#include "serve/serve.h"
+#include "webd/serve/serve.h"
 
 #include "base/mem.h"
 #include "rest/decode.h"

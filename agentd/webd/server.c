@@ -5,7 +5,7 @@
 #include "exchange.h"
 #include "listener.h"
 #include "peer.h"
-#include "serve/serve.h"
+#include "webd/serve/serve.h"
 
 #include "base/jsonr.h"
 #include "base/log.h"
