@@ -43,6 +43,8 @@ READS: dict[str, tuple[str, set[int]]] = {
     "user whoami": ("", set()),
     "token list": ("", set()),
     "allow list": ("", set()),
+    "web status": ("", set()),
+    "web authority": ("", {REFUSED}),
     "audit": ("", set()),
     "template script": ("", set()),
     "diff": ("/srv/site", {1}),
@@ -106,6 +108,7 @@ CHANGES = {
     "guest save",    # see test_saved.py
     *(f"task {verb}" for verb in "show log wait cancel".split()),    # see test_tasks.py
     "user create", "user set", "user delete", "token create", "token delete", "allow add", "allow remove", "guest group",    # see test_users.py
+    "web on", "web off", "web login", "web certificate", "user password", "user totp", "login", "logout",    # see test_logins.py and test_web.py
     "guest adopt",    # see xenlab_host.py
     "guest install",    # test_install.py has an ISO for it
     # Not for people: test_ocf.py tries them through the resource agents.

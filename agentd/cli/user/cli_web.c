@@ -245,6 +245,7 @@ static int run_authority(struct cli *cli)
 
 	if (ret)
 		return ret;
+	cli_warn_old(cli, &r);
 	if (!json_is_object(authority))
 		return cli_error(
 			cli, EXIT_REFUSED,
