@@ -10,14 +10,16 @@ fuzz.units := fuzz
 
 FUZZ_SECONDS ?= 60
 FUZZ := $(BUILD)/fuzz
-.PHONY: fuzz
+.PHONY: fuzz fuzz-program
 # An empty vector is walked from NULL to NULL + 0, of which clang's sanitizer complains and gcc's does not.
 # Only clang warns of rows of a table that leave their last members zero.
 FUZZ_CFLAGS := -O1 -g -fsanitize=fuzzer-no-link -fno-sanitize=pointer-overflow -Wno-missing-field-initializers
-fuzz:
+fuzz-program:
 	@packaging/deps.sh install fuzz
 	+@$(MAKE) --no-print-directory FUZZING=1 SAN=1 CC=clang BUILD=$(FUZZ) CFLAGS="$(FUZZ_CFLAGS)" \
 		LDFLAGS=-fsanitize=fuzzer $(FUZZ)/san/bin/domus-fuzz-rules
+
+fuzz: fuzz-program
 	@mkdir -p $(FUZZ)/corpus $(FUZZ)/images $(FUZZ)/load $(FUZZ)/web
 	FUZZ=web $(FUZZ)/san/bin/domus-fuzz-rules -max_total_time=$(FUZZ_SECONDS) -seed=$(or $(SEED),0) -max_len=2000 -timeout=10 \
 		-artifact_prefix=$(FUZZ)/ -print_final_stats=1 $(FUZZ)/web tests/fuzz/web
