@@ -6,6 +6,8 @@
 #include "base/mem.h"
 #include "policy/events.h"
 
+#include <fnmatch.h>
+
 #define EVENTS_USUAL  50 /* without `max` */
 #define WAIT_USUAL_MS 20000
 
@@ -72,14 +74,35 @@ static void event_json(const struct model *m, const struct event *ev, struct jso
 	jsonw_object_end(j);
 }
 
-/* The place of the oldest among the newest @max events that @peer sees. */
-static size_t newest(const struct model *m, const struct peer *peer, size_t max)
+static bool matches(const char *pattern, const char *text)
 {
-	size_t i = m->events.n;
+	return !*pattern || fnmatch(pattern, text, 0) == 0;
+}
 
-	while (i > 0 && max > 0)
-		max -= rights_see_event(m, peer, &m->events.v[--i]);
-	return i;
+/* Finding an event's kind costs most, so that comes last. */
+static bool is_chosen(const struct model *m, const struct call *call, const struct event *ev)
+{
+	enum event_kind kind;
+
+	if (!matches(call->params.subject, ev->subject) || !rights_see_event(m, &call->peer, ev))
+		return false;
+	kind = event_kind_of(&ev->body);
+	return matches(call->params.kind, event_kind_text(kind)) &&
+	       matches(call->params.severity, event_severity_text(event_kind_severity(kind)));
+}
+
+/* The place of the oldest among the newest @max events that @call chooses. */
+static size_t newest(const struct model *m, const struct call *call, size_t max)
+{
+	size_t oldest = m->events.n;
+
+	for (size_t i = m->events.n; max > 0 && i-- > 0;) {
+		if (!is_chosen(m, call, &m->events.v[i]))
+			continue;
+		oldest = i;
+		max--;
+	}
+	return oldest;
 }
 
 /* After `after`, the oldest first, at most `max`; without `after` the newest `max`. */
@@ -87,7 +110,7 @@ static void answer_events(struct api *api, struct call *call)
 {
 	const struct model *m = engine_model(api->engine);
 	size_t max = call->params.max ?: EVENTS_USUAL;
-	size_t i = call->params.after == PARAMS_NOT_GIVEN ? newest(m, &call->peer, max)
+	size_t i = call->params.after == PARAMS_NOT_GIVEN ? newest(m, call, max)
 							  : events_after(m, call->params.after);
 	struct jsonw *j = call_result(call);
 
@@ -95,7 +118,7 @@ static void answer_events(struct api *api, struct call *call)
 	jsonw_key(j, "events");
 	jsonw_array(j);
 	for (; i < m->events.n && max > 0; i++) {
-		if (!rights_see_event(m, &call->peer, &m->events.v[i]))
+		if (!is_chosen(m, call, &m->events.v[i]))
 			continue;
 		event_json(m, &m->events.v[i], j);
 		max--;

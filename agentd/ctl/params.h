@@ -31,7 +31,7 @@ struct params {
 	bool full;
 	char keys[96];
 	bool usage;
-	char kind[64], match[256];
+	char kind[64], match[256], subject[256], severity[64];
 	uint64_t since_us, until_us, points;
 	char path[1024], verified_off[1024];
 	char beside[2048];

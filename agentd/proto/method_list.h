@@ -19,8 +19,10 @@ METHOD(CHECK, check, "check", READ,
 METHOD(EVENTS, events, "events", READ,
        "{events:[EVENT], last}; the newest, or "
        "those after a number. An event with a count stands for that many since first_us, and the "
-       "earlier ones leave gaps in seq",
-       MAY_NUMBER(after, 0, INT64_MAX), MAY_NUMBER(max, 1, PROTO_EVENTS_MAX))
+       "earlier ones leave gaps in seq. kind, subject and severity are shell patterns, and max "
+       "counts the events that match",
+       MAY_NUMBER(after, 0, INT64_MAX), MAY_NUMBER(max, 1, PROTO_EVENTS_MAX), MAY(TEXT, kind),
+       MAY(TEXT, subject), MAY(TEXT, severity))
 METHOD(EVENTS_WAIT, events_wait, "events.wait", READ,
        "as events; answers when there is a newer one, when the model is past `index`, when the "
        "ledger's status has changed, or at the timeout",

@@ -423,6 +423,33 @@ static void test_events(void **state)
 	assert_reply(f, "\"events\":[],\"last\":3");
 }
 
+static void test_events_are_filtered(void **state)
+{
+	static const char *const cases[][2] = {
+		{ "{\"subject\":\"web*\"}", "123" },
+		{ "{\"subject\":\"web*\",\"max\":2}", "23" },
+		{ "{\"subject\":\"web1\",\"after\":1,\"max\":1}", "3" },
+		{ "{\"kind\":\"guest.*\",\"max\":1}", "2" },
+		{ "{\"severity\":\"error\"}", "2" },
+		{ "{\"severity\":\"error\",\"subject\":\"web1\"}", "" },
+	};
+	struct fixture *f = *state;
+
+	add_event(f->engine.model, "web1", "one");
+	add_event(f->engine.model, "web2", NOTICE(GUEST_RESET_FAILED, "two").packed);
+	add_event(f->engine.model, "web1", "three");
+	add_event(f->engine.model, "n1", "four");
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		_cleanup_(buf_free) struct buf found = { 0 };
+
+		request(f, "events", cases[i][0]);
+		for (const char *at = f->reply.data; (at = strstr(at, "\"seq\":")); at++)
+			buf_char(&found, at[strlen("\"seq\":")]);
+		assert_string_equal(buf_cstr(&found), cases[i][1]);
+	}
+	assert_reply(f, "\"events\":[],\"last\":4");
+}
+
 /* A wait ends with an event, a newer index, another status, or its time. */
 static void test_events_wait(void **state)
 {
@@ -772,6 +799,7 @@ int main(void)
 		WITH_API(test_client_gone),
 		WITH_API(test_too_many_under_way),
 		WITH_API(test_events),
+		WITH_API(test_events_are_filtered),
 		WITH_API(test_events_wait),
 		WITH_API(test_init),
 		WITH_API(test_init_with_bad_settings),
