@@ -2,6 +2,7 @@
  * Methods that show guests. */
 #include "api_priv.h"
 #include "rights.h"
+#include "xen_limits.h"
 #include "policy/events.h"
 #include "policy/guard.h"
 #include "definitions.h"
@@ -97,6 +98,7 @@ static void brief_json(struct api *api, const struct peer *peer, const struct gu
 		jsonw_kv_bool(j, "image_locks", false);
 	if (g->group[0])
 		jsonw_kv_str(j, "group", g->group);
+	xen_limits_json(m, g, j);
 	api_installation_json(j, g);
 	jsonw_kv_u64(j, "memory_max_mib", g->memory_mib);
 	jsonw_kv_u64(j, "memory_mib", g->balloon_mib ?: g->memory_mib);

@@ -68,6 +68,9 @@ void api_guest_migrate(void *ctx, struct call *call)
 	if (!e.g || (call->params.node[0] && !(e.to = api_node(api, call))) ||
 	    xen_refuses(e.m, e.g, XEN_JOB_MIGRATE, call))
 		return;
+	if (e.to && sites_out_of_reach(e.m, e.g, e.to->id) && call->params.with_disks &&
+	    xen_refuses(e.m, e.g, XEN_JOB_MIGRATE_DISKS, call))
+		return;
 	e.from = model_node(e.m, e.g->owner.node);
 	c.node = e.to ? e.to->id : 0;
 	c.ok = call->params.force;

@@ -10,7 +10,13 @@
 
 #define REBOOT_FIRST "xl started it; run `domus guest reboot` on it first"
 
-static const struct {
+static const char *const job_keys[XEN_JOB_MAX] = {
+	[XEN_JOB_MIGRATE] = "migrate",   [XEN_JOB_MIGRATE_DISKS] = "migrate_disks",
+	[XEN_JOB_SNAPSHOT] = "snapshot", [XEN_JOB_BACKUP] = "backup",
+	[XEN_JOB_RESET] = "reset",       [XEN_JOB_SCREEN] = "keys",
+};
+
+static const struct limit {
 	enum xen_job job;
 	bool borrowed;    /* only while its domain is the one that xl made */
 	const char *type; /* that the guest wants; NULL: any */
@@ -20,6 +26,8 @@ static const struct {
 	  "a PV guest cannot migrate live; set type=pvh and reboot it, or stop it and start it "
 	  "on the other node" },
 	{ XEN_JOB_MIGRATE, true, "xen:hvm", "migrate", REBOOT_FIRST },
+	{ XEN_JOB_MIGRATE_DISKS, false, NULL, "migrate",
+	  "a Xen guest cannot migrate with its disks; keep them on shared storage" },
 	{ XEN_JOB_SNAPSHOT, false, NULL, "take a snapshot of",
 	  "it runs under Xen; stop it first, or use `domus backup create`" },
 	{ XEN_JOB_BACKUP, true, NULL, "back up",
@@ -29,20 +37,42 @@ static const struct {
 	  "a Xen guest has no screenshots and takes no keys; use its console or VNC" },
 };
 
-bool xen_refuses(const struct model *m, const struct guest *g, enum xen_job job, struct call *call)
+static const struct limit *limit_of(const struct model *m, const struct guest *g, enum xen_job job)
 {
 	if (!g || !g->owner.node || !offer_has(&g->wants, OFFER_XEN))
-		return false;
-	for (size_t i = 0; i < ARRAY_SIZE(limits); i++) {
-		if (limits[i].job != job ||
-		    (limits[i].type && !offer_has(&g->wants, limits[i].type)) ||
-		    (limits[i].borrowed && !live_is_borrowed(m, g)))
-			continue;
-		call_fail(call, REPLY_REFUSED, "cannot %s %s: %s", limits[i].what, g->name,
-			  limits[i].why);
-		return true;
+		return NULL;
+	for (const struct limit *l = limits; l < limits + ARRAY_SIZE(limits); l++)
+		if (l->job == job && (!l->type || offer_has(&g->wants, l->type)) &&
+		    (!l->borrowed || live_is_borrowed(m, g)))
+			return l;
+	return NULL;
+}
+
+bool xen_refuses(const struct model *m, const struct guest *g, enum xen_job job, struct call *call)
+{
+	const struct limit *l = limit_of(m, g, job);
+
+	if (l)
+		call_fail(call, REPLY_REFUSED, "cannot %s %s: %s", l->what, g->name, l->why);
+	return l;
+}
+
+void xen_limits_json(const struct model *m, const struct guest *g, struct jsonw *j)
+{
+	if (!offer_has(&g->wants, OFFER_XEN))
+		return;
+	jsonw_kv_str(j, "hypervisor", "xen");
+	if (!g->owner.node)
+		return;
+	jsonw_key(j, "cannot");
+	jsonw_object(j);
+	for (enum xen_job job = 0; job < XEN_JOB_MAX; job++) {
+		const struct limit *l = limit_of(m, g, job);
+
+		if (l)
+			jsonw_kv_str(j, job_keys[job], l->why);
 	}
-	return false;
+	jsonw_object_end(j);
 }
 
 bool xen_autostart_file(const struct host_facts *host, const char *guest,

@@ -89,6 +89,8 @@ NODE
 
 GUEST
 	{name, state, desired, node, memory_mib, vcpus, wants_move, wanted_node, since_us, drains_again_us, reason, reason_kind, ready, move, manager, resource}.
+	A Xen guest also has _hypervisor_ ("xen"), and while it is on a node _cannot_: the reason for each of migrate, migrate_disks, snapshot, backup, reset and keys
+	(with screenshots) that Xen cannot do with it now.
 	Only the guest's own node gives the _state_ frozen. _manager_ is domus, pacemaker or nobody; _resource_ is null or the resource of Pacemaker that made the last request.
 	_ready_ is null for a guest without guest_agent. _move_ is null or {phase, from, to, sent, loaded, began_us, downtime_ms, total_ms, progress}, and
 	_progress_, which only the source reports, {sent_bytes, total_bytes, remaining_bytes}. _drains_again_us_ is 0, or the time at which a migration away from a

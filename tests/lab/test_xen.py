@@ -69,6 +69,8 @@ def test_each_guest_stays_with_its_hypervisor(mixed):
     assert mixed.ask("node", "show", "n1")["memory_mib"] == 4096
     mixed.ask("guest", "define", "-", stdin='{"name": "kvm", "memory_mib": 32}')
     assert mixed.ask("guest", "show", "kvm")["default_cpu"] != "Nehalem"
+    assert not {"hypervisor", "cannot"} & set(mixed.guest("kvm"))
+    assert set(mixed.guest("web")["cannot"]) == {"migrate_disks", "snapshot", "keys"}
     assert "hypervisor:qemu" in refusal(lambda: mixed.ask("guest", "start", "kvm", "--on", "n2")).text
     assert "hypervisor:xen" in refusal(lambda: mixed.ask("guest", "migrate", "web", "n3", "--force")).text
     mixed.ask("node", "drain", "n1")
@@ -117,6 +119,7 @@ def test_what_xen_lacks_is_refused_by_name(mixed):
     mixed.ask("volume", "create", "thin", "1M", "--format", "qcow2")
     assert "default/thin is qcow2" in refusal(lambda: define(mixed, disks=[{"volume": "thin"}])).text
     assert "cannot migrate live" in define(mixed, type="pv")["warnings"][0]
+    assert mixed.guest("web")["hypervisor"] == "xen" and "cannot" not in mixed.guest("web")
     mixed.ask("guest", "start", "web", "--on", "n1")
     before = mixed.guest("web")["reasons"]
     for words, why in ((("guest", "migrate", "web", "n2"), "set type=pvh"),
@@ -126,6 +129,7 @@ def test_what_xen_lacks_is_refused_by_name(mixed):
         said = mixed.node("n1").exec("domus", *words, check=False)
         assert said.returncode == 4 and why in said.stderr
     assert mixed.guest("web")["reasons"] == before
+    assert "set type=pvh" in mixed.ask("guest", "list")[0]["cannot"]["migrate"]
     mixed.ask("guest", "disk", "add", "web", "1M", "--sparse")
     assert "PV guest" in mixed.node("n3").exec("domus", "plan", "drain", "n1", check=False).stdout
     assert domain(mixed, "n1")["runs"]
