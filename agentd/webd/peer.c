@@ -79,10 +79,9 @@ static void fail(void *ctx)
 {
 	struct passage *p = ctx;
 
-	respond_problem(
-		p->exchange, MHD_HTTP_BAD_GATEWAY,
-		"the guest runs on %s, whose domus-webd does not answer; see `domus web status`",
-		p->node);
+	respond_problem(p->exchange, MHD_HTTP_BAD_GATEWAY,
+			"this needs %s, whose domus-webd does not answer; see `domus web status`",
+			p->node);
 	clear(p->exchange);
 }
 

@@ -196,6 +196,8 @@ def tour_access(web, api):
 
 
 def tour_cluster(web, api):
+    assert [api(f"GET /nodes/{node}/check?current=true")["node"] for node in ("n1", "n2")] == ["n1", "n2"]
+    api("GET /nodes/n9/check", status=404)
     api("POST /cluster/disarm")
     assert api("GET /status")["disarmed"]
     api("POST /cluster/arm")
@@ -225,6 +227,7 @@ def tour_cluster(web, api):
     domus(web.cluster.node("n2"), "cluster", "join")
     web.cluster.node("n3").crash()
     web.cluster.wait_node("n3", "lost")
+    assert "n3" in api("GET /nodes/n3/check", status=502)["detail"]
     api("POST /nodes/n3/confirm-off")
     api("DELETE /nodes/n3")
 

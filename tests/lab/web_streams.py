@@ -75,4 +75,5 @@ class TestStreams:
             pass
         n2.daemon("webd", "stop")
         assert "n2" in web.admin("GET /guests/echo/screenshot", status=502)["detail"]
+        assert "n2" in web.admin("GET /nodes/n2/check", status=502)["detail"]
         web.await_nodes()

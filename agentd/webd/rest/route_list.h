@@ -57,6 +57,8 @@ ROUTE(COMMAND, GET, "/why/{name}", "why", OUTLINE, "Why",
 
 ROUTE(METHOD, GET, "/nodes", "node list", NODE_LIST, "[Node]", TAKES(FILTER(name), FILTER(state)))
 ROUTE(METHOD, GET, "/nodes/{node}", "node show", NODE_SHOW, "Node")
+ROUTE(VISIT, GET, "/nodes/{node}/check", NULL, CHECK, "Check",
+      NAMED("node_check", "check that node's configuration"), TAKES(OWN(NODE, node, true)))
 ROUTE(COMMAND, DELETE, "/nodes/{node}", "node remove --yes", NODE_REMOVE, "Nothing", WAITS,
       TAKES(A_NODE, FLAG(force)))
 ROUTE(COMMAND, PATCH, "/nodes/{node}/facts", "node set", FACTS_SET, "Done", .body = "facts",

@@ -15,7 +15,7 @@
 enum route_kind {
 	ROUTE_METHOD,  /* calls `method`, with that method's parameters */
 	ROUTE_COMMAND, /* runs `command`, whose main request is `method` */
-	ROUTE_VISIT,   /* as ROUTE_METHOD, on the guest's node */
+	ROUTE_VISIT,   /* as ROUTE_METHOD, on the path's node or on the guest's */
 	ROUTE_CALL,
 	ROUTE_EVENTS,
 	ROUTE_CONSOLE,

@@ -131,10 +131,32 @@ static void visit_there(struct exchange *x, json_t *reply)
 		peer_ask(x, node, method_of(x), params_of(x), next);
 }
 
+/* Connecting to a host that is off would take seconds for each of its addresses. */
+static void visit_node(struct exchange *x, json_t *reply)
+{
+	const json_t *node = json_object_get(reply, "result");
+	const char *name = jsonr_str(node, "name"), *state = jsonr_str(node, "state");
+	json_auto_t *params = translate_params(x->route, x->values);
+
+	if (!strcmp(name, jsonr_str(x->server->config, "node")))
+		exchange_ask(x, x->route->method, json_incref(params), serve_result);
+	else if (!strcmp(state, "lost") || !strcmp(state, "fenced"))
+		respond_problem(x, MHD_HTTP_BAD_GATEWAY, "%s is %s, and cannot be asked", name,
+				state);
+	else
+		peer_ask(x, name, x->route->method, params, serve_result);
+}
+
 void serve_visit(struct exchange *x)
 {
-	exchange_read(x, METHOD_GUEST_SHOW,
-		      json_pack("{s:s}", "name", jsonr_str(params_of(x), "name")), visit_there);
+	json_t *node = json_object_get(x->values, "node");
+
+	if (node)
+		exchange_read(x, METHOD_NODE_SHOW, json_pack("{s:O}", "node", node), visit_node);
+	else
+		exchange_read(x, METHOD_GUEST_SHOW,
+			      json_pack("{s:s}", "name", jsonr_str(params_of(x), "name")),
+			      visit_there);
 }
 
 /* Only routes choose the words of a command. */
