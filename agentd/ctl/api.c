@@ -180,6 +180,7 @@ void api_free(struct api *api)
 	api_ledger_gone(api, NULL);
 	api_consoles_gone(api, NULL);
 	api_uploads_close(api);
+	api_browse_close(api, false);
 	api_certificate_free(api);
 	attempts_free(&api->attempts);
 	vec_free(&api->local_sessions);

@@ -56,6 +56,8 @@ static void order_task(struct api *api, struct call *call, enum repository_actio
 {
 	struct command c = api_command(api, call, CMD_REPOSITORY_TASK);
 
+	if (action != REPOSITORY_VERIFY)
+		api_browse_close(api, true); /* NFS cannot remove a directory with an open file */
 	STRCPY(c.name, call->params.repository);
 	c.node = api_own_node(api);
 	c.task.action = action;

@@ -82,6 +82,7 @@ struct api {
 	VEC(struct console) consoles;
 	struct env_timer *consoles_look;
 	struct uploads uploads;
+	VEC(struct open_backup *) open_backups;	/* api_browse.c's */
 	struct audit_state audit;
 	VEC(struct helper_run *) helper_runs;	/* api_helper.c's: under way */
 	struct node_certificate certificate;
@@ -112,6 +113,8 @@ int api_console_open(struct api *api, struct call *call, struct err *ret_err);
 bool api_is_console(const char *kind);
 /* Authenticates @peer anew. */
 bool api_may_use_console(struct api *api, struct peer *peer, const char *guest);
+/* api_browse.c: ends the processes that keep backups open. */
+void api_browse_close(struct api *api, bool only_idle);
 /* api_upload.c. path: the file of the upload that the call names, which may not exist. */
 void api_uploads_open(struct api *api);
 void api_uploads_close(struct api *api);

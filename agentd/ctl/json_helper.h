@@ -12,6 +12,7 @@ struct json_t;
 struct helpers {
 	const char *certify, *login; /* programs */
 	const char *certificate_file;
+	const char *browse; /* a program too; see api_browse.c */
 };
 
 /* @answer is borrowed. If it is NULL, @err has -EINVAL for the helper's {error}, or else -EIO. */

@@ -439,6 +439,12 @@ METHOD(BACKUP_LIST, backup_list, "backup.list", READ,
        "{backups:[BACKUP], total, free, configurations:[{cluster_id, file}]}, read by a node that "
        "sees the repository; guest: under that name, and that guest's under former names",
        NEEDS(NAME, repository), MAY(NAME, guest), MAY_NUMBER(timeout_ms, 1, PROTO_WAIT_MAX_MS))
+METHOD(BACKUP_FILES, backup_files, "backup.files", OPERATE,
+       "a socket comes with the reply. It gives one line: {result:[{name, type, size, time_us}]} "
+       "for a directory in that guest's backup, or {code, error}. in: a repository",
+       IN_BACKUP)
+METHOD(BACKUP_DOWNLOAD, backup_download, "backup.download", OPERATE,
+       "as backup.files, for a regular file: the line is {size}, and its bytes follow", IN_BACKUP)
 METHOD(BACKUP_VERIFY, backup_verify, "backup.verify", OPERATE,
        "begins a task (repository.task) that reads one backup, or all; with an id, guest is the "
        "backup's directory",

@@ -26,5 +26,8 @@
 		MAY_NUMBER(weekly, 0, 1000), MAY_NUMBER(monthly, 0, 1000)
 #define TASK_ID     REQUIRED(NUMBER, "id", index, 1, INT64_MAX)
 #define OF_SNAPSHOT POOL, MAY(NAME, name), MAY(NAME, guest), NEEDS(NAME, snapshot)
+#define IN_BACKUP \
+	NEEDS(NAME, name), NEEDS_AS(NAME, "id", snapshot), NEEDS(TEXT, path), \
+		MAY_AS(NAME, "in", repository), MAY_AS(TEXT, "filesystem", match)
 
 #endif

@@ -58,6 +58,9 @@ Where a route is a subcommand of *domus*(8), the agent runs that in a jail: with
 |  subcommands on a node
 :  48, and 32 of one user
 :  409
+|  backups whose files a node reads
+:  2, with 8 requests each
+:  409
 
 The agent gives all requests over HTTPS together 500 turns a second, and a fifth of its time; the rest wait. A request that is not valid HTTP gets an error in HTML.
 

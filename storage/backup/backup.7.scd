@@ -119,6 +119,10 @@ Run them as root on a node that sees the repository and has the package guestfis
 
 *extract* replaces no file. What it copies belongs to root, and loses set-uid bits and device files.
 
+Over HTTPS, operators can list directories and download single files of an undamaged backup in a repository. For that the agent starts *domus-browse*, and *domus-backup-jail* runs libguestfs with a user id of its own, without network and without the host's data. Its system image takes about 400 MiB in _/var/lib/domus/uploads/domus-guestfs_, and is built again if you delete it.
+
+A node keeps at most two backups open, each with 512 MiB of memory and up to as much for temporary files. It closes one after two idle minutes, after five minutes without progress, and after six hours. A listing holds about 40,000 short names. Use *extract* for a file whose name has control characters or is not UTF-8.
+
 # RESTORING A CLUSTER
 
 Each repository gets the cluster's configuration a few seconds after each change: pools, volumes, guests, templates with their disks, facts, rules, jobs, alerts and fence devices. It keeps the ten newest, and the last of each of 30 earlier days.

@@ -6,6 +6,7 @@ import pytest
 from web_limits import TestLimits  # noqa: F401
 from web_streams import TestStreams  # noqa: F401
 from web_clients import TestClients  # noqa: F401
+from web_backups import TestBackupFiles  # noqa: F401
 from web_routes import TestRoutes  # noqa: F401
 from webkit import Web
 

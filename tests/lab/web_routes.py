@@ -15,8 +15,8 @@ from labkit import domus, guest_spec, wait_for
 from taskkit import await_none, belongings, held, workers
 from webkit import ASYNC, KEY, PREFIX, ROLES
 
-# These succeed only with a watchdog, or a fourth node.
-ONLY_REFUSED = {"guard_on", "guard_test", "node_replace"}
+# These succeed only with a watchdog, or a fourth node; web_backups.py has those that need libguestfs.
+ONLY_REFUSED = {"guard_on", "guard_test", "node_replace", "backup_files", "backup_download"}
 SAMPLES = {"string": "none", "integer": 1, "boolean": False, "object": {"none": "none"}}
 RULES = "apart tour twin\n"
 QUICK = {"ssh_key": KEY, "memory": "32M", "disk_size": "2M", "no_wait": True}

@@ -23,8 +23,6 @@ static const char *const without_route[] = {
 	"image export",
 	"pool create",
 	"pool accept",
-	"backup files",
-	"backup extract",
 	"repository create",
 	"repository passphrase",
 	"repository adopt",

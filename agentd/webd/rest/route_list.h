@@ -280,6 +280,10 @@ ROUTE(COMMAND, DELETE, "/guests/{name}/backups/{id}", "backup delete", BACKUP_DE
       TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in)))
 ROUTE(COMMAND, POST, "/guests/{name}/backups/{id}/verify", "backup verify", BACKUP_VERIFY, "Backup",
       TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in)))
+ROUTE(BROWSE, GET, "/guests/{name}/backups/{id}/files", "backup files", BACKUP_FILES,
+      "[BackupFile]", .summary = "list a directory in a backup")
+ROUTE(BROWSE, GET, "/guests/{name}/backups/{id}/file", "backup extract", BACKUP_DOWNLOAD,
+      "application/octet-stream", NAMED("backup_download", "download one file of a backup"))
 ROUTE(COMMAND, POST, "/guests/{name}/restore", "backup restore --yes", GUEST_RESTORE, "EndedTask",
       .task = "restore", PLAN("backup restore --dry-run", "RestorePlan"),
       TAKES(A_GUEST, MAY_ARG(NAME, id, "default: the newest backup"), REPOSITORY(in),

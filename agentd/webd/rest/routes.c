@@ -130,7 +130,8 @@ static bool is_header(const struct route_param *p)
 
 struct route_params route_params(const struct route *r)
 {
-	bool calls = r->kind == ROUTE_METHOD || r->kind == ROUTE_VISIT || r->kind == ROUTE_LOGIN;
+	bool calls = r->kind == ROUTE_METHOD || r->kind == ROUTE_VISIT || r->kind == ROUTE_BROWSE ||
+		     r->kind == ROUTE_LOGIN;
 	struct route_params all = { 0 };
 
 	for (const struct route_param *p = of_methods[r->method]; calls && p->name; p++)

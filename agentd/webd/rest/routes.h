@@ -16,6 +16,7 @@ enum route_kind {
 	ROUTE_METHOD,  /* calls `method`, with that method's parameters */
 	ROUTE_COMMAND, /* runs `command`, whose main request is `method` */
 	ROUTE_VISIT,   /* as ROUTE_METHOD, on the path's node or on the guest's */
+	ROUTE_BROWSE,  /* as ROUTE_METHOD; the result comes by a socket */
 	ROUTE_CALL,
 	ROUTE_EVENTS,
 	ROUTE_CONSOLE,

@@ -34,7 +34,7 @@ static json_t *view_of(const struct exchange *x, json_t *reply)
 	return view;
 }
 
-static void add_escaped(struct buf *out, const char *text)
+void serve_escape(struct buf *out, const char *text)
 {
 	for (; *text; text++)
 		buf_printf(out,
@@ -53,7 +53,7 @@ static void link_next_page(struct exchange *x, uint64_t offset)
 	json_object_del(query, "offset");
 	json_object_foreach(query, name, value) {
 		buf_printf(&rest, "&%s=", name);
-		add_escaped(&rest, json_string_value(value));
+		serve_escape(&rest, json_string_value(value));
 	}
 	respond_header(x, "Link", "<%s?offset=%" PRIu64 "%s>; rel=\"next\"", x->path, offset,
 		       buf_cstr(&rest));
@@ -165,7 +165,8 @@ void serve_call(struct exchange *x)
 	enum method method = method_of(x);
 
 	if (method == METHOD_INVALID || method == METHOD_COMMAND_RUN ||
-	    method == METHOD_COMMAND_READ || method == METHOD_UPLOAD_WRITE)
+	    method == METHOD_COMMAND_READ || method == METHOD_UPLOAD_WRITE ||
+	    method == METHOD_BACKUP_FILES || method == METHOD_BACKUP_DOWNLOAD)
 		respond_problem(x, MHD_HTTP_BAD_REQUEST, "no method \"%s\" can be called here",
 				jsonr_str(x->values, "method"));
 	else if (method == METHOD_GUEST_SCREENSHOT || method == METHOD_GUEST_SEND_KEY)

@@ -10,17 +10,12 @@
 #define KEY_LEN_MAX 255
 
 static void (*const handlers[ROUTE_KIND_MAX])(struct exchange *x) = {
-	[ROUTE_METHOD] = serve_method,
-	[ROUTE_COMMAND] = serve_command,
-	[ROUTE_VISIT] = serve_visit,
-	[ROUTE_CALL] = serve_call,
-	[ROUTE_EVENTS] = serve_events,
-	[ROUTE_CONSOLE] = serve_console,
-	[ROUTE_UPLOAD] = serve_upload,
-	[ROUTE_LOGIN] = serve_login,
-	[ROUTE_LOGOUT] = serve_logout,
-	[ROUTE_METRICS] = serve_metrics,
-	[ROUTE_DESCRIPTION] = serve_description,
+	[ROUTE_METHOD] = serve_method,   [ROUTE_COMMAND] = serve_command,
+	[ROUTE_VISIT] = serve_visit,     [ROUTE_BROWSE] = serve_browse,
+	[ROUTE_CALL] = serve_call,       [ROUTE_EVENTS] = serve_events,
+	[ROUTE_CONSOLE] = serve_console, [ROUTE_UPLOAD] = serve_upload,
+	[ROUTE_LOGIN] = serve_login,     [ROUTE_LOGOUT] = serve_logout,
+	[ROUTE_METRICS] = serve_metrics, [ROUTE_DESCRIPTION] = serve_description,
 };
 
 bool serve_flag(const struct exchange *x, const char *name)

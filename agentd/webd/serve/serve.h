@@ -24,7 +24,10 @@ void serve_method(struct exchange *x);
 void serve_visit(struct exchange *x);
 void serve_call(struct exchange *x);
 void serve_result(struct exchange *x, json_t *reply);
+/* Appends @text in percent-encoding. */
+void serve_escape(struct buf *out, const char *text);
 
+void serve_browse(struct exchange *x);
 void serve_command(struct exchange *x);
 void serve_console(struct exchange *x);
 void serve_upload(struct exchange *x);
