@@ -2,6 +2,7 @@
  * Appends to the audit log, and searches it. */
 #include "files.h"
 
+#include "base/jsonr.h"
 #include "base/mem.h"
 #include "base/mono.h"
 #include "base/vec.h"
@@ -24,11 +25,6 @@ struct match {
 	char *line;
 };
 typedef VEC(struct match) matches;
-
-static const char *text_of(const json_t *object, const char *key)
-{
-	return json_string_value(json_object_get(object, key)) ?: "";
-}
 
 static int64_t time_of(const json_t *record)
 {
@@ -93,7 +89,7 @@ static void prune(const char *directory, int at, int64_t today)
 static void name_file(const json_t *record, char ret[static NAME_MAX])
 {
 	snprintf(ret, NAME_MAX, "%lld-%.64s", (long long)(time_of(record) / DAY_US),
-		 text_of(record, "user"));
+		 jsonr_str(record, "user"));
 	for (char *c = ret; *c; c++)
 		if (!isalnum((unsigned char)*c) && *c != '-' && *c != '.')
 			*c = '_';
@@ -159,7 +155,7 @@ int audit_store(const char *directory, const char *lines, struct err *ret_err)
 
 static bool has(const json_t *object, const char *key, const char *value)
 {
-	return !value || !strcmp(text_of(object, key), value);
+	return !value || !strcmp(jsonr_str(object, key), value);
 }
 
 static bool is_wanted(const struct audit_query *q, const json_t *record)

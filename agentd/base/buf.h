@@ -35,6 +35,8 @@ void buf_i64(struct buf *b, int64_t v);
 void buf_hex(struct buf *b, const void *data, size_t len);
 /* In buf_fmt.c, so that the pure rooms (which may not print) do not link it. */
 void buf_printf(struct buf *b, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
+/* Also there. A digest as browsers show that of a certificate: 0A:1B:... */
+void buf_fingerprint(struct buf *b, const uint8_t *digest, size_t len);
 
 const char *buf_cstr(const struct buf *b);	/* never NULL; valid until the next change */
 /* Gives the text to the caller, who frees it; the buffer is empty again. Never NULL. */

@@ -20,3 +20,9 @@ void buf_printf(struct buf *b, const char *fmt, ...)
 		abort();
 	buf_add(b, text, (size_t)n);
 }
+
+void buf_fingerprint(struct buf *b, const uint8_t *digest, size_t len)
+{
+	for (size_t i = 0; i < len; i++)
+		buf_printf(b, "%s%02X", i ? ":" : "", digest[i]);
+}

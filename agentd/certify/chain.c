@@ -115,8 +115,7 @@ static json_t *fingerprint_json(const X509 *x)
 	unsigned len = 0;
 
 	X509_digest(x, EVP_sha256(), sum, &len);
-	for (unsigned i = 0; i < len; i++)
-		buf_printf(&text, "%s%02X", i ? ":" : "", sum[i]);
+	buf_fingerprint(&text, sum, len);
 	return json_string(buf_cstr(&text));
 }
 

@@ -6,20 +6,16 @@
 
 #include "base/buf.h"
 #include "base/hosts.h"
+#include "base/jsonr.h"
 #include "base/mem.h"
 
 #include <fcntl.h>
 #include <string.h>
 #include <unistd.h>
 
-static const char *text_of(const json_t *object, const char *key)
-{
-	return json_string_value(json_object_get(object, key)) ?: "";
-}
-
 static int read_chain(const json_t *object, struct chain *ret, struct err *ret_err)
 {
-	return chain_read(text_of(object, "certificate"), text_of(object, "key"), ret, ret_err);
+	return chain_read(jsonr_str(object, "certificate"), jsonr_str(object, "key"), ret, ret_err);
 }
 
 static bool has_names(X509 *x, const json_t *names)
@@ -41,7 +37,7 @@ static bool has_names(X509 *x, const json_t *names)
 /* NULL: there is none that will do. */
 static json_t *load(const json_t *request, const struct chain *authority, time_t now)
 {
-	json_auto_t *kept = json_load_file(text_of(request, "file"), 0, NULL);
+	json_auto_t *kept = json_load_file(jsonr_str(request, "file"), 0, NULL);
 	_cleanup_(chain_clear) struct chain c = { 0 };
 	struct err err;
 
@@ -79,7 +75,7 @@ static json_t *renew(const json_t *request, const struct chain *authority, time_
 {
 	json_auto_t *names = json_copy(json_object_get(request, "names"));
 	_cleanup_(chain_clear) struct chain c = { 0 };
-	const char *file = text_of(request, "file");
+	const char *file = jsonr_str(request, "file");
 	json_t *answer;
 	int rc;
 
@@ -100,10 +96,10 @@ json_t *certify_step(const json_t *request, struct err *ret_err)
 {
 	time_t now = json_integer_value(json_object_get(request, "now_s"));
 	_cleanup_(chain_clear) struct chain c = { 0 };
-	const char *step = text_of(request, "step");
+	const char *step = jsonr_str(request, "step");
 
 	if (!strcmp(step, "authority"))
-		return issue_authority(text_of(request, "cluster"), now, &c, ret_err) < 0
+		return issue_authority(jsonr_str(request, "cluster"), now, &c, ret_err) < 0
 			       ? NULL
 			       : chain_json(&c);
 	if (read_chain(request, &c, ret_err) < 0)

@@ -4,6 +4,7 @@
 #include "api_priv.h"
 #include "rights.h"
 
+#include "base/jsonr.h"
 #include "base/mem.h"
 #include "policy/text.h"
 
@@ -15,7 +16,7 @@ static void order_password(struct api *api, struct call *call, const json_t *ans
 {
 	struct command c = api_command(api, call, CMD_USER_PASSWORD);
 
-	STRCPY(c.text, json_helper_text(answer, "hash"));
+	STRCPY(c.text, jsonr_str(answer, "hash"));
 	c.ok = call->params.pam;
 	c.epoch = call->params.version;
 	api_order(api, call, &c);

@@ -2,6 +2,7 @@
  * Root's methods for the web: its settings, an own certificate, and login links. */
 #include "api_priv.h"
 
+#include "base/jsonr.h"
 #include "base/mem.h"
 #include "policy/records.h"
 #include "policy/text.h"
@@ -19,12 +20,12 @@
 struct key_pair api_key_pair(const json_t *answer)
 {
 	struct key_pair pair = {
-		.certificate = (char *)json_helper_text(answer, "certificate"),
-		.key = (char *)json_helper_text(answer, "key"),
+		.certificate = (char *)jsonr_str(answer, "certificate"),
+		.key = (char *)jsonr_str(answer, "key"),
 		.expires_us = json_integer_value(json_object_get(answer, "expires_us")),
 	};
 
-	STRCPY(pair.fingerprint, json_helper_text(answer, "fingerprint"));
+	STRCPY(pair.fingerprint, jsonr_str(answer, "fingerprint"));
 	return pair;
 }
 

@@ -4,6 +4,7 @@
 #include "api_priv.h"
 #include "sum.h"
 
+#include "base/jsonr.h"
 #include "base/mem.h"
 #include "policy/text.h"
 #include "policy/web.h"
@@ -87,8 +88,8 @@ static void certified(void *ctx, json_t *answer, const struct err *err)
 		c->answer = json_incref(answer);
 		c->answer_sum = sum_of_text(text);
 	}
-	if (*json_helper_text(answer, "problem"))
-		err_set(&c->problem, -EIO, "%s", json_helper_text(answer, "problem"));
+	if (*jsonr_str(answer, "problem"))
+		err_set(&c->problem, -EIO, "%s", jsonr_str(answer, "problem"));
 	c->next_look = mono_add(env_now(&api->env),
 				text && has_all_addresses(answer) ? LOOK_US : RETRY_US);
 	dispatch_poll(api->dispatch);
@@ -157,8 +158,8 @@ static void settings_json(struct api *api, const struct web_settings *w, const j
 static void keys_json(const struct web_settings *w, const json_t *node, struct jsonw *j)
 {
 	jsonw_kv_str(j, "authority", w->authority->certificate);
-	jsonw_kv_str(j, "certificate", json_helper_text(node, "certificate"));
-	jsonw_kv_str(j, "key", json_helper_text(node, "key"));
+	jsonw_kv_str(j, "certificate", jsonr_str(node, "certificate"));
+	jsonw_kv_str(j, "key", jsonr_str(node, "key"));
 	jsonw_key(j, "own");
 	if (!w->own) {
 		jsonw_null(j);

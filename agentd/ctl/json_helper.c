@@ -2,6 +2,7 @@
  * Runs a helper, and reads its answer. */
 #include "json_helper.h"
 
+#include "base/jsonr.h"
 #include "base/mem.h"
 #include "base/mono.h"
 
@@ -9,11 +10,6 @@
 
 #define DEADLINE_US (20 * US_PER_S) /* less than a client waits */
 #define ANSWER_MAX  ((size_t)256 * 1024)
-
-const char *json_helper_text(const json_t *answer, const char *key)
-{
-	return json_string_value(json_object_get(answer, key)) ?: "";
-}
 
 static void ended(void *ctx, const struct child_end *end)
 {
@@ -25,8 +21,8 @@ static void ended(void *ctx, const struct child_end *end)
 	if (!answer)
 		err_set(&err, -EIO, "%s %s", h->program,
 			end->timed_out ? "has timed out" : "has failed");
-	else if (*json_helper_text(answer, "error"))
-		err_set(&err, -EINVAL, "%s", json_helper_text(answer, "error"));
+	else if (*jsonr_str(answer, "error"))
+		err_set(&err, -EINVAL, "%s", jsonr_str(answer, "error"));
 	h->done(h->ctx, err.code ? NULL : answer, &err);
 }
 

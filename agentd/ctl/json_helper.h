@@ -34,7 +34,4 @@ int json_helper_start(struct json_helper *h, const struct children *children, co
 /* @done is not called. Accepts an idle one. */
 void json_helper_cancel(struct json_helper *h);
 
-/* A text of an answer, which may be NULL; "" if it has none. */
-const char *json_helper_text(const struct json_t *answer, const char *key);
-
 #endif

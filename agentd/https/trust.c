@@ -23,8 +23,7 @@ static void add_fingerprint(const char *pem, struct buf *out)
 
 	if (certificate)
 		X509_digest(certificate, EVP_sha256(), sum, &len);
-	for (unsigned i = 0; i < len; i++)
-		buf_printf(out, "%s%02X", i ? ":" : "", sum[i]);
+	buf_fingerprint(out, sum, len);
 	X509_free(certificate);
 	BIO_free(text);
 }

@@ -2,6 +2,7 @@
  * Passwords by libcrypt or PAM, and time-based one-time passwords (RFC 6238) by liboath. */
 #include "verify.h"
 
+#include "base/jsonr.h"
 #include "base/mem.h"
 
 #include <crypt.h>
@@ -13,11 +14,6 @@
 
 #define CODE_DIGITS 6
 #define WINDOW      1 /* steps of 30 s by which the two clocks may differ */
-
-static const char *text_of(const json_t *request, const char *key)
-{
-	return json_string_value(json_object_get(request, key)) ?: "";
-}
 
 /* @setting "": a new salt, and the method that libcrypt prefers. NULL: failed. */
 static const char *hash_of(const char *password, const char *setting, struct crypt_data *room)
@@ -60,16 +56,16 @@ static void skip_delay(int status, unsigned delay_us, void *ctx)
 
 static bool pam_accepts(const json_t *request, const char *directory)
 {
-	const struct pam_conv conversation = { converse, (void *)text_of(request, "password") };
+	const struct pam_conv conversation = { converse, (void *)jsonr_str(request, "password") };
 	const int flags = PAM_SILENT | PAM_DISALLOW_NULL_AUTHTOK;
 	pam_handle_t *pam;
-	int rc = pam_start_confdir(LOGIN_PAM_SERVICE, text_of(request, "pam"), &conversation,
+	int rc = pam_start_confdir(LOGIN_PAM_SERVICE, jsonr_str(request, "pam"), &conversation,
 				   directory, &pam);
 
 	if (rc != PAM_SUCCESS)
 		return false;
 	pam_set_item(pam, PAM_FAIL_DELAY, (const void *)skip_delay);
-	rc = pam_set_item(pam, PAM_RHOST, text_of(request, "from"));
+	rc = pam_set_item(pam, PAM_RHOST, jsonr_str(request, "from"));
 	if (rc == PAM_SUCCESS)
 		rc = pam_authenticate(pam, flags);
 	if (rc == PAM_SUCCESS)
@@ -80,25 +76,25 @@ static bool pam_accepts(const json_t *request, const char *directory)
 
 static bool password_is_right(const json_t *request, const char *pam_directory)
 {
-	const char *password = text_of(request, "password");
+	const char *password = jsonr_str(request, "password");
 
 	if (!*password)
 		return false;
-	return *text_of(request, "pam") ? pam_accepts(request, pam_directory)
-					: matches_hash(password, text_of(request, "hash"));
+	return *jsonr_str(request, "pam") ? pam_accepts(request, pam_directory)
+					  : matches_hash(password, jsonr_str(request, "hash"));
 }
 
 /* Apps show a code as "123 456". 0: it is wrong. */
 static uint64_t step_of_code(const json_t *request)
 {
 	time_t now = json_integer_value(json_object_get(request, "now_s"));
-	const char *totp = text_of(request, "totp");
+	const char *totp = jsonr_str(request, "totp");
 	_cleanup_(mem_freep) char *secret = NULL;
 	char code[CODE_DIGITS + 2] = "";
 	size_t digits = 0, len;
 	uint64_t step = 0;
 
-	for (const char *c = text_of(request, "code"); *c && digits <= CODE_DIGITS; c++)
+	for (const char *c = jsonr_str(request, "code"); *c && digits <= CODE_DIGITS; c++)
 		if (*c != ' ')
 			code[digits++] = *c;
 	if (digits != CODE_DIGITS || oath_init() != OATH_OK)
@@ -113,12 +109,12 @@ static uint64_t step_of_code(const json_t *request)
 
 json_t *verify_request(const json_t *request, const char *pam_directory)
 {
-	bool needs_code = *text_of(request, "totp");
+	bool needs_code = *jsonr_str(request, "totp");
 	uint64_t step = needs_code ? step_of_code(request) : 0;
 	bool ok = (!json_object_get(request, "password") ||
 		   password_is_right(request, pam_directory)) &&
 		  (!needs_code || step);
-	const char *password = text_of(request, "new_password");
+	const char *password = jsonr_str(request, "new_password");
 	struct crypt_data room = { 0 };
 	const char *hash = ok && *password ? hash_of(password, "", &room) : "";
 

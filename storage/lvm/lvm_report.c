@@ -2,6 +2,7 @@
  * What `lvm --reportformat json` tells of a volume group. */
 #include "lvm_report.h"
 
+#include "base/jsonr.h"
 #include "base/mem.h"
 
 #include <inttypes.h>
@@ -14,17 +15,10 @@
 #define SECTOR     512
 
 /* All of a report's values are strings. "" for what is not there. */
-static const char *text_of(const json_t *row, const char *key)
-{
-	const char *text = json_string_value(json_object_get(row, key));
-
-	return text ? text : "";
-}
-
 /* Digits only, as lvm prints them without units. */
 static bool number_of(const json_t *row, const char *key, uint64_t *ret)
 {
-	const char *text = text_of(row, key);
+	const char *text = jsonr_str(row, key);
 	size_t len = strlen(text);
 
 	if (len == 0 || len > 18 || strspn(text, "0123456789") != len)
@@ -64,7 +58,7 @@ static bool tag_in(const json_t *row, const char *key, char *ret, size_t size)
 {
 	size_t len = strlen(key);
 
-	for (const char *p = text_of(row, "lv_tags"); *p; p += strcspn(p, ","), p += *p == ',') {
+	for (const char *p = jsonr_str(row, "lv_tags"); *p; p += strcspn(p, ","), p += *p == ',') {
 		size_t n = strcspn(p, ",");
 
 		if (strncmp(p, key, len) || n - len >= size)
@@ -133,8 +127,8 @@ static bool head_in(const json_t *row, struct lvm_volume *ret)
 	if (ret->size > INT64_MAX / SECTOR)
 		return false;
 	tags_in(row, ret->size * SECTOR, ret);
-	return add_id(text_of(row, "vg_uuid"), ret->uuid) &&
-	       add_id(text_of(row, "lv_uuid"), ret->uuid);
+	return add_id(jsonr_str(row, "vg_uuid"), ret->uuid) &&
+	       add_id(jsonr_str(row, "lv_uuid"), ret->uuid);
 }
 
 /* @factor extents of a size in sectors; false when that is no offset of a disk. */
@@ -185,14 +179,14 @@ static bool is_whole(struct lvm_volume *v)
 
 static int add_row(const json_t *row, const char *name, struct lvm_volume *v, struct err *ret_err)
 {
-	const char *type = text_of(row, "segtype");
+	const char *type = jsonr_str(row, "segtype");
 	struct lvm_piece piece;
 
 	if (strcmp(type, "linear") != 0)
 		return err_set(ret_err, -ENOTSUP,
 			       "volume %s is of lvm's type %s: only linear ones are used here",
 			       name, type);
-	if (!*text_of(row, "pv_major") || *text_of(row, "pv_major") == '-')
+	if (!*jsonr_str(row, "pv_major") || *jsonr_str(row, "pv_major") == '-')
 		return err_set(ret_err, -EIO, "volume %s: one of its disks is missing on this node",
 			       name);
 	if (!piece_in(row, &piece) || !head_in(row, v))
@@ -229,10 +223,10 @@ static int volume_of(const json_t *rows, const char *name, struct lvm_volume *v,
 		return err_set(ret_err, -ENODEV, "this node sees no such volume group");
 	json_array_foreach(rows, i, row)
 	{
-		v->locked = *text_of(row, "vg_lock_type") &&
-			    strcmp(text_of(row, "vg_lock_type"), "none");
-		add_kept(text_of(row, "lv_name"), name, v);
-		r = !*name || strcmp(text_of(row, "lv_name"), name)
+		v->locked = *jsonr_str(row, "vg_lock_type") &&
+			    strcmp(jsonr_str(row, "vg_lock_type"), "none");
+		add_kept(jsonr_str(row, "lv_name"), name, v);
+		r = !*name || strcmp(jsonr_str(row, "lv_name"), name)
 			    ? 0
 			    : add_row(row, name, v, ret_err);
 		if (r < 0)
@@ -316,14 +310,14 @@ int lvm_list_in(const char *text, size_t len, lvm_infos *ret, struct err *ret_er
 			r = no_report(ret_err);
 			break;
 		}
-		if (storage_name_ok(text_of(row, "lv_name")) && info.size) {
-			STRCPY(info.name, text_of(row, "lv_name"));
+		if (storage_name_ok(jsonr_str(row, "lv_name")) && info.size) {
+			STRCPY(info.name, jsonr_str(row, "lv_name"));
 			vec_push(ret, info);
 		}
 	}
-	json_array_foreach(rows, i, row) if (r == 0 && strchr(text_of(row, "lv_name"), '+') &&
+	json_array_foreach(rows, i, row) if (r == 0 && strchr(jsonr_str(row, "lv_name"), '+') &&
 					     info_in(row, &info))
-		add_used(ret, text_of(row, "lv_name"), info.used);
+		add_used(ret, jsonr_str(row, "lv_name"), info.used);
 	json_decref(root);
 	return r;
 }
@@ -348,7 +342,7 @@ int lvm_identity_in(const char *text, size_t len, struct storage_mark *ret, stru
 	char uuid[ID_LEN + 1] = "";
 	json_t *root = NULL;
 	const json_t *row = json_array_get(rows_in(text, len, "vg", &root), 0);
-	bool good = add_id(text_of(row, "vg_uuid"), uuid);
+	bool good = add_id(jsonr_str(row, "vg_uuid"), uuid);
 
 	json_decref(root);
 	if (!good)

@@ -31,11 +31,11 @@ static bool verifies_as(const char *name)
 	struct err err;
 	bool ok;
 
-	assert_int_equal(chain_read(json_helper_text(config, "certificate"),
-				    json_helper_text(config, "key"), &node, &err),
-			 0);
-	assert_int_equal(chain_read(json_helper_text(config, "authority"),
-				    web.m->web->authority->key, &authority, &err),
+	assert_int_equal(
+		chain_read(jsonr_str(config, "certificate"), jsonr_str(config, "key"), &node, &err),
+		0);
+	assert_int_equal(chain_read(jsonr_str(config, "authority"), web.m->web->authority->key,
+				    &authority, &err),
 			 0);
 	assert_int_equal(X509_cmp(sk_X509_value(node.issuers, 0), authority.leaf), 0);
 	X509_STORE_add_cert(trusted, authority.leaf);
@@ -139,22 +139,21 @@ static void install(const char *certificate, const char *key)
 static void test_own_certificate(void **state)
 {
 	json_auto_t *pair = json_incref(CALL(WEBD, "web.config", "{}"));
-	const char *chain = json_helper_text(pair, "certificate"),
-		   *key = json_helper_text(pair, "key");
+	const char *chain = jsonr_str(pair, "certificate"), *key = jsonr_str(pair, "key");
 	_cleanup_(mem_freep) char *cut = mem_strndup(chain, strlen(chain) - 100);
 
 	install(key, chain);
 	assert_refused(*state, REPLY_REFUSED, "no private key");
 	install(key, key);
 	assert_refused(*state, REPLY_REFUSED, "no certificate");
-	install(json_helper_text(pair, "authority"), key);
+	install(jsonr_str(pair, "authority"), key);
 	assert_refused(*state, REPLY_REFUSED, "does not belong");
 	install(cut, key);
 	assert_refused(*state, REPLY_REFUSED, "cut off");
 	install(chain, key);
-	assert_string_equal(json_helper_text(json_object_get(CALL(WEBD, "web.config", "{}"), "own"),
-					     "certificate"),
-			    chain);
+	assert_string_equal(
+		jsonr_str(json_object_get(CALL(WEBD, "web.config", "{}"), "own"), "certificate"),
+		chain);
 	pass_s((NODE_DAYS - 20) * DAY_S);
 	CALL(ROOT, "status", "{}");
 	assert_reply(*state, "certificate expires within 21 d");

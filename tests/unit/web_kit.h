@@ -7,6 +7,7 @@
 #include "api_kit.h"
 
 #include "auditor/auditor.h"
+#include "base/jsonr.h"
 #include "certify/steps.h"
 #include "ctl/json_helper.h"
 #include "login/verify.h"
@@ -156,7 +157,7 @@ static inline void begin_call(const char *who, const char *method, json_t *param
 /* The result of a call, or NULL; valid until the next one. The parameters are as for json_pack. */
 #define TRY(who, method, ...) (begin_call(who, method, json_pack(__VA_ARGS__)), settle())
 #define CALL(...)             succeeded(TRY(__VA_ARGS__))
-#define TEXT_OF(result, key)  LINE(json_helper_text(result, key))
+#define TEXT_OF(result, key)  LINE(jsonr_str(result, key))
 
 static inline json_t *succeeded(json_t *result)
 {

@@ -2,6 +2,7 @@
  * The file of an exported ledger. Its lines are written one by one, since it can be long. */
 #include "export_file.h"
 
+#include "base/jsonr.h"
 #include "base/mem.h"
 #include "base/saved.h"
 
@@ -251,34 +252,27 @@ static bool digest_is_right(const struct buf *text, const char *digest)
 	return strcmp(sum, digest) == 0;
 }
 
-static const char *text_of(const json_t *root, const char *key)
-{
-	const char *s = json_string_value(json_object_get(root, key));
-
-	return s ? s : "";
-}
-
 static int take(const char *path, const struct buf *text, struct export_content *ret, struct err *ret_err)
 {
 	json_int_t version = json_integer_value(json_object_get(ret->root, "version"));
 	const json_t *root = ret->root;
 
-	if (strcmp(text_of(root, "format"), FORMAT) != 0)
+	if (strcmp(jsonr_str(root, "format"), FORMAT) != 0)
 		return err_set(ret_err, -EBADMSG, "%s is not a ledger export", path);
 	if (version > EXPORT_VERSION)
 		return err_set(ret_err, -EPROTO, "%s was written by a newer version of Domus (format %lld, this one reads up to %d)", path,
 			       (long long)version, EXPORT_VERSION);
 	ret->head = (struct export_head){
-		.cluster = text_of(root, "cluster"),
-		.cluster_id = text_of(root, "cluster_id"),
-		.node = text_of(root, "node"),
+		.cluster = jsonr_str(root, "cluster"),
+		.cluster_id = jsonr_str(root, "cluster_id"),
+		.node = jsonr_str(root, "node"),
 		.current = json_is_true(json_object_get(root, "current")),
 		.time_us = json_integer_value(json_object_get(root, "time_us")),
 		.index = (uint64_t)json_integer_value(json_object_get(root, "index")),
 		.term = (uint64_t)json_integer_value(json_object_get(root, "term")),
-		.digest = text_of(root, "digest"),
+		.digest = jsonr_str(root, "digest"),
 	};
-	ret->snapshot = text_of(root, "snapshot");
+	ret->snapshot = jsonr_str(root, "snapshot");
 	if (!sum_is_right(text) || !digest_is_right(text, ret->head.digest))
 		return err_set(ret_err, -EBADMSG, "%s is damaged or was modified: its checksum is wrong", path);
 	return 0;
