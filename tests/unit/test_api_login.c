@@ -25,6 +25,13 @@ static json_t *log_in(const char *user, const char *password, const char *code)
 	return settle();
 }
 
+/* The limit on attempts also refuses, and must not stand in for the check. */
+static void assert_wrong(const char *user, const char *password, const char *code)
+{
+	log_in(user, password, code);
+	assert_unauthenticated(WRONG_PASSWORD);
+}
+
 static bool works(struct line secret)
 {
 	assert_true(*secret.text);
@@ -126,12 +133,11 @@ static void test_password(void **state)
 	_cleanup_(buf_free) struct buf model = { 0 };
 	struct line session;
 
-	assert_null(log_in("anna", "", NULL) ?: log_in("anna", PASSWORD, NULL));
+	assert_wrong("anna", "", NULL);
+	assert_wrong("anna", PASSWORD, NULL);
 	set_password();
-	log_in("anna", "open up", NULL);
-	assert_unauthenticated(WRONG_PASSWORD);
-	log_in(PASSWORD, "anna", NULL);
-	assert_unauthenticated(WRONG_PASSWORD);
+	assert_wrong("anna", "open up", NULL);
+	assert_wrong(PASSWORD, "anna", NULL);
 	session = TEXT_OF(log_in("anna", PASSWORD, NULL), "secret");
 	assert_true(works(session) && works(session));
 	assert_reply(*state, "\"login\":\"password\",\"totp\":false");
@@ -166,7 +172,8 @@ static void test_own_password(void **state)
 	CALL(session.text, "user.password", "{s:s, s:s}", "password", "long enough", "old_password",
 	     PASSWORD);
 	assert_false(works(session));
-	assert_true(!log_in("anna", PASSWORD, NULL) && log_in("anna", "long enough", NULL));
+	assert_wrong("anna", PASSWORD, NULL);
+	assert_non_null(log_in("anna", "long enough", NULL));
 }
 
 static void test_password_changes_during_login(void **state)
@@ -191,14 +198,14 @@ static void test_totp(void **state)
 	CALL(new_session().text, "user.totp", "{s:s}", "old_password", PASSWORD);
 	assert_reply(*state,
 		     SAY("otpauth://totp/Domus:anna@lab?secret=", user_find(web.m, "anna")->totp));
-	assert_null(log_in("anna", PASSWORD, NULL) ?: log_in("anna", PASSWORD, code_in(60).text));
-	assert_null(log_in("anna", "guess", code_in(0).text));
+	assert_wrong("anna", PASSWORD, NULL);
+	assert_wrong("anna", PASSWORD, code_in(60).text);
+	assert_wrong("anna", "guess", code_in(0).text);
 	assert_non_null(log_in("anna", PASSWORD, SAY(" ", code_in(0).text)));
 	assert_int_equal(apply(&web.f->engine.submitted, &err),
 			 -EACCES); /* as from a second node */
-	assert_null(log_in("anna", PASSWORD, code_in(0).text)
-			    ?: log_in("anna", PASSWORD, code_in(-30).text));
-	assert_unauthenticated(WRONG_PASSWORD);
+	assert_wrong("anna", PASSWORD, code_in(0).text);
+	assert_wrong("anna", PASSWORD, code_in(-30).text);
 	assert_non_null(log_in("anna", PASSWORD, code_in(30).text));
 	assert_int_equal(count_records(user_find(web.m, "anna")->totp), 0);
 	CALL(ROOT, "user.totp", "{s:s, s:b}", "name", "anna", "remove", true);
@@ -219,15 +226,16 @@ static void test_pam(void **state)
 {
 	write_pam_file("pam_permit.so");
 	set_password();
-	assert_null(log_in("anna", "of-the-host", NULL));
+	assert_wrong("anna", "of-the-host", NULL);
 	CALL(ROOT, "user.set", "{s:s, s:s, s:s}", "name", "anna", "role", "admin", "groups", "all");
 	TRY(new_session().text, "user.password", "{s:b}", "pam", true);
 	assert_refused(*state, REPLY_DENIED, "only root");
 	CALL(ROOT, "user.password", "{s:s, s:b}", "name", "anna", "pam", true);
-	assert_true(!log_in("anna", PASSWORD, NULL) && log_in("anna", "of-the-host", NULL));
-	assert_null(log_in("root", "of-the-host", NULL));
+	assert_wrong("anna", PASSWORD, NULL);
+	assert_non_null(log_in("anna", "of-the-host", NULL));
+	assert_wrong("root", "of-the-host", NULL);
 	write_pam_file("pam_deny.so");
-	assert_null(log_in("anna", "of-the-host", NULL));
+	assert_wrong("anna", "of-the-host", NULL);
 }
 
 static void test_attempts_are_limited(void **state)
@@ -268,7 +276,8 @@ static void test_without_a_majority(void **state)
 	assert_reply(*state, "\"groups\":[\"shop\"],\"role\":\"viewer\"");
 	assert_true(works(first) && !web.m->sessions.n);
 	CALL(first.text, "web.logout", "{}");
-	assert_false(works(first) || log_in("anna", PASSWORD, code_in(0).text));
+	assert_false(works(first));
+	assert_wrong("anna", PASSWORD, code_in(0).text);
 	second = TEXT_OF(log_in("anna", PASSWORD, code_in(30).text), "secret");
 	web.f->engine.status.current = true;
 	TRY(second.text, "token.create", "{s:s}", "name", "t");

@@ -73,10 +73,12 @@ static void test_bound_to_time_guest_and_credential(void **state)
 
 	(void)state;
 	pass_s(30);
-	assert_null(redeem(ticket));
+	redeem(ticket);
+	assert_unauthenticated(WRONG_TICKET);
 	ticket = new_ticket();
 	guest->uuid.b[1]++;
-	assert_null(redeem(ticket));
+	redeem(ticket);
+	assert_unauthenticated(WRONG_TICKET);
 	ticket = new_ticket();
 	succeeded(redeem(new_ticket()));
 	CALL(session.text, "web.logout", "{}");
@@ -118,8 +120,9 @@ static void test_refusals(void **state)
 	assert_refused(*state, REPLY_BAD_REQUEST, "serial3");
 	TRY(ROOT, "console.ticket", "{s:s, s:s}", "name", "web1", "open", "vnc");
 	assert_refused(*state, REPLY_REFUSED, "needs a token");
-	for (int i = 0; i <= TICKETS_PER_USER; i++)
-		new_ticket();
+	for (int i = 0; i < TICKETS_PER_USER; i++)
+		assert_true(*new_ticket().text);
+	new_ticket();
 	assert_refused(*state, REPLY_BUSY, "too many");
 	guest->owner.node = 0;
 	new_ticket();

@@ -134,7 +134,8 @@ static void test_headers(void **state)
 	assert_false(header_range("bytes 5-10/10", 6, &at, &size) ||
 		     header_range("bytes 5-9/10", 4, &at, &size) ||
 		     header_range("bytes 5-4/10", 0, &at, &size));
-	assert_true(header_revision("W/\"7\"", &at) && header_revision("7", &at) && at == 7);
+	assert_true(header_revision("W/\"7\"", &at) && at == 7);
+	assert_true(header_revision("8", &at) && at == 8);
 	assert_false(header_revision("", &at) || header_revision("\"0\"", &at) ||
 		     header_revision("\"7\", \"8\"", &at));
 	assert_true(header_has("wait=5, Respond-Async", "respond-async") &&
