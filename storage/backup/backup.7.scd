@@ -138,6 +138,7 @@ The repository's passphrase encrypts the parameters of fence devices and alerts,
 - With *--old-cluster-is-off*, guests that lack a volume or have such a disk are held back (blocked from starting). Their backups are suspended, so that a backup of the wrong disks does not become the newest. *status* lists them, and a start is refused. One that runs already keeps running. Restoring any whole backup of the guest unblocks it; *--only* does not. *guest start --force* accepts the present disks instead.
 - Once a run with *--old-cluster-is-off* has ended, further runs change neither the guests that it restored nor the rules.
 - Facts and fence devices go to the nodes of the same names.
+- Users, tokens, the groups of guests and the settings of the web are not restored; see *domus-users*(7) and *domus-web*(7).
 - A failure does not stop the other steps. Run the command again to continue.
 
 *--old-cluster-is-off*
