@@ -28,19 +28,39 @@ static void object_json(struct jsonw *j, const char *key, const struct task_obje
 	jsonw_object_end(j);
 }
 
-static void progress_json(struct jsonw *j, const struct volume *v)
+static void figures_json(struct jsonw *j, const char *pool, const char *name, uint64_t size,
+			 uint64_t per_cent)
 {
-	jsonw_key(j, "progress");
-	if (!v) {
-		jsonw_null(j);
-		return;
-	}
 	jsonw_object(j);
-	jsonw_kv_str(j, "name", v->name);
-	jsonw_kv_u64(j, "per_cent", v->per_cent);
-	jsonw_kv_str(j, "pool", v->pool);
-	jsonw_kv_u64(j, "size", v->size ?: v->work_bytes);
+	jsonw_kv_str(j, "name", name);
+	jsonw_kv_u64(j, "per_cent", per_cent);
+	jsonw_kv_str(j, "pool", pool);
+	jsonw_kv_u64(j, "size", size);
 	jsonw_object_end(j);
+}
+
+/* A migration's figures are not in the ledger: only its source has them. */
+static bool is_sent_from_here(struct api *api, const struct task *t, struct domain_info *ret)
+{
+	return t->kind == TASK_MIGRATE && t->state == TASK_RUNNING &&
+	       engine_domain(api->engine, t->object.name, ret) == 0 &&
+	       (ret->state == DOMAIN_SENDING || ret->state == DOMAIN_SENT) && ret->total_bytes &&
+	       ret->remaining_bytes <= ret->total_bytes;
+}
+
+static void progress_json(struct jsonw *j, struct api *api, const struct task *t)
+{
+	const struct volume *v = task_volume_in_work(engine_model(api->engine), t);
+	struct domain_info d;
+
+	jsonw_key(j, "progress");
+	if (v)
+		figures_json(j, v->pool, v->name, v->size ?: v->work_bytes, v->per_cent);
+	else if (is_sent_from_here(api, t, &d))
+		figures_json(j, NULL, t->object.name, d.total_bytes,
+			     (d.total_bytes - d.remaining_bytes) * 100 / d.total_bytes);
+	else
+		jsonw_null(j);
 }
 
 static void leftovers_json(struct jsonw *j, const struct task *t)
@@ -52,8 +72,9 @@ static void leftovers_json(struct jsonw *j, const struct task *t)
 	jsonw_array_end(j);
 }
 
-static void task_json(struct jsonw *j, const struct model *m, const struct task *t)
+static void task_json(struct jsonw *j, struct api *api, const struct task *t)
 {
+	const struct model *m = engine_model(api->engine);
 	bool has_ended = t->state != TASK_RUNNING;
 
 	jsonw_object(j);
@@ -73,7 +94,7 @@ static void task_json(struct jsonw *j, const struct model *m, const struct task 
 	api_node_json(j, "node", m, t->node);
 	object_json(j, "object", &t->object);
 	object_json(j, "part", &t->part);
-	progress_json(j, task_volume_in_work(m, t));
+	progress_json(j, api, t);
 	jsonw_kv_str(j, "result", t->result[0] ? notice_sentence(notice_load(t->result)).text : "");
 	jsonw_kv_str(j, "state", task_state_text(t->state));
 	jsonw_object_end(j);
@@ -85,7 +106,7 @@ void api_task_show(void *ctx, struct call *call)
 
 	if (!t)
 		return;
-	task_json(call_result(call), engine_model(((struct api *)ctx)->engine), t);
+	task_json(call_result(call), ctx, t);
 	call_answer(call);
 }
 
@@ -115,7 +136,7 @@ void api_task_list(void *ctx, struct call *call)
 		qsort(all.v, all.n, sizeof(const struct task *), by_id);
 	jsonw_array(j);
 	for (size_t i = 0; i < all.n; i++)
-		task_json(j, m, all.v[i]);
+		task_json(j, ctx, all.v[i]);
 	jsonw_array_end(j);
 	vec_free(&all);
 	call_answer(call);

@@ -120,7 +120,7 @@ EVENT
 
 TASK
 	{id, kind, state, actor, node, object, part, began_us, ended_us, cancelled_by, exit_code, result, progress, cleaning, leftovers:[POOL/NAME]}; see *domus-task*(7).
-	_object_ is null or {type, pool, name}, and _part_ is the last further object that it has claimed. _progress_ is null or the volume that is being copied, as {pool, name, size, per_cent}.
+	_object_ is null or {type, pool, name}, and _part_ is the last further object that it has claimed. _progress_ is null or the volume that is being copied, as {pool, name, size, per_cent}. On a migration's source it is the guest, and _pool_ is null.
 	_node_ is null for a task without a process. _cleaning_ is true while the leftovers of an ended task are being removed.
 
 UPLOAD

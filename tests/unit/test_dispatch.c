@@ -781,10 +781,30 @@ static void test_shown(void **state)
 	kit_golden("api_shown.txt", buf_cstr(&all));
 }
 
+static void test_progress_of_a_migration(void **state)
+{
+	struct task t = { .id = 5, .kind = TASK_MIGRATE, .object = { OBJECT_GUEST, "", "web1" } };
+	struct fixture *f = *state;
+
+	vec_push(&f->engine.model->tasks, t);
+	f->engine.has_domain = true;
+	f->engine.domain = (struct domain_info){ .name = "web1", .state = DOMAIN_SENDING };
+	request(f, "task.list", "{}");
+	assert_reply(f, "\"progress\":null");
+	f->engine.domain.total_bytes = 200;
+	f->engine.domain.remaining_bytes = 150;
+	request(f, "task.list", "{}");
+	assert_reply(f, "{\"name\":\"web1\",\"per_cent\":25,\"pool\":null,\"size\":200}");
+	f->engine.model->tasks.v[0].state = TASK_FAILED; /* an earlier try */
+	request(f, "task.list", "{}");
+	assert_reply(f, "\"progress\":null");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		WITH_API(test_ages_not_below_zero),
+		WITH_API(test_progress_of_a_migration),
 		WITH_API(test_orders),
 		WITH_API(test_roots_alone),
 		WITH_API(test_pool_check),
