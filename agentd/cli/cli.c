@@ -208,6 +208,8 @@ int cli_tell_refusal(struct cli *cli, struct reply *r)
 
 	json_decref(TAKE_PTR(r->root));
 	where(cli, verb, sizeof(verb));
+	if (cli->failure && cli->failure->code == REPLY_OK && r->code == REPLY_UNKNOWN)
+		STRCPY(cli->failure->request, r->request);
 	return cli_fail(cli, r->code, "%s: %s", verb, r->error);
 }
 

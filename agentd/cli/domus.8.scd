@@ -38,7 +38,7 @@ Options may appear anywhere after _COMMAND_.
 	*current* is false if the node has no quorum or has not caught up, so that newer changes may exist.
 	*age_ms* is the time since its last contact with a quorum, or -1 for never.
 	Times are microseconds since 1970, UTC.
-	After a failure without a result, it prints {"error": {"code", "message"}} on one line. The codes are stable, and *domus-api*(7) lists them.
+	After a failure without a result, it prints {"error": {"code", "message"}} on one line. The codes are stable, and *domus-api*(7) lists them. If the outcome of a request is unknown, "request" has its id for *domus request*.
 	The message is also on standard error. *setup*, and a failure of ssh, print only that.
 	Ctrl-C during a task or the wait for a request is such a failure. Its code is _unknown_ if the work may go on.
 

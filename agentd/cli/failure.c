@@ -29,8 +29,9 @@ void failure_out(const struct failure *f, struct buf *out)
 
 	if (f->has_result || f->code == REPLY_OK)
 		return;
-	object = json_pack("{s:{s:s, s:o?}}", "error", "code", reply_code_text(f->code), "message",
-			   json_string(f->message.data));
+	object = json_pack("{s:{s:s, s:o?, s:s*}}", "error", "code", reply_code_text(f->code),
+			   "message", json_string(f->message.data), "request",
+			   f->request[0] ? f->request : NULL);
 	text = json_dumps(object, JSON_SORT_KEYS | JSON_ENSURE_ASCII);
 	buf_printf(out, "%s\n", text ?: "");
 }

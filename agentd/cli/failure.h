@@ -13,6 +13,7 @@ struct failure {
 	bool has_result;      /* it has one there, so it gets no second object */
 	enum reply_code code; /* of the first error; REPLY_OK: none yet */
 	struct buf message;   /* a line for each error; the owner frees it */
+	char request[96];     /* the id for `domus request` if an outcome is unknown, or "" */
 };
 
 /* Keeps one line. Does nothing if @f is NULL or @code is REPLY_OK. */
@@ -21,7 +22,7 @@ void failure_add(struct failure *f, enum reply_code code, const char *line);
 /* A result was printed to @out. Does nothing if @f is NULL. */
 void failure_note_result(struct failure *f, const FILE *out);
 
-/* Prints {"error": {code, message}} on one line, unless there is a result or no error. Blocks. */
+/* Prints {"error": {code, message, request?}} on one line, unless there is a result or no error. Blocks. */
 void failure_print(const struct failure *f);
 
 /* Appends that line, if there is one. */

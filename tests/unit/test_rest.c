@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Each subcommand has a route, or is listed here. Each route's options are its subcommand's, and
  * no other row hides it. Headers are read strictly. */
-#include "kit/kit.h"
+#include "canned.h"
 
 #include "base/mem.h"
 #include "cli/cli.h"
 #include "rest/headers.h"
 #include "rest/routes.h"
+#include "rest/translate.h"
 
 #include <string.h>
 
@@ -153,11 +154,34 @@ static void test_headers(void **state)
 		     header_bearer(NULL, text));
 }
 
+static void test_an_unknown_outcome_names_its_request(void **state)
+{
+	const struct canned_answer answers[] = {
+		{ "guest.show", 0, "{\"spec\":{\"name\":\"web1\",\"memory_mib\":64}}", 0 },
+		{ "guest.change", 0, "!unknown not yet known\",\"request\":\"1:x:2", 0 },
+		{ 0 }
+	};
+	_cleanup_(buf_free) struct buf all = { 0 };
+	json_auto_t *ended = NULL, *refusal = NULL;
+	int code = canned_run(&(struct canned_run){ .answers = answers },
+			      "guest set web1 vcpus=2 --json", &all);
+	const char *output = strchr(all.data, '\n') + 1;
+
+	(void)state;
+	ended = json_pack("{s:s%, s:i}", "output", output, strcspn(output, "\n"), "exit_code",
+			  code);
+	refusal = translate_output(ended, false);
+	assert_string_equal(cli_str(refusal, "code"), "unknown");
+	assert_string_equal(cli_str(refusal, "request"), "1:x:2");
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(test_subcommands),
-					    cmocka_unit_test(test_rows),
-					    cmocka_unit_test(test_headers) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_subcommands), cmocka_unit_test(test_rows),
+		cmocka_unit_test(test_an_unknown_outcome_names_its_request),
+		cmocka_unit_test(test_headers)
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -153,8 +153,8 @@ json_t *translate_output(const json_t *ended, bool only_reads)
 	_cleanup_(buf_free) struct buf said = { 0 };
 	json_auto_t *output = json_loads(jsonr_str(ended, "output"), 0, NULL),
 		    *messages = messages_of(jsonr_str(ended, "errors"), &said);
-	enum reply_code code =
-		reply_code_parse(jsonr_str(json_object_get(output, "error"), "code"));
+	const json_t *error = json_object_get(output, "error");
+	enum reply_code code = reply_code_parse(jsonr_str(error, "code"));
 	json_t *result = json_object_get(output, "result"), *refusal;
 	int exit_code = (int)jsonr_u64(ended, "exit_code");
 
@@ -164,6 +164,7 @@ json_t *translate_output(const json_t *ended, bool only_reads)
 	refusal = translate_refusal(code > REPLY_OK ? code : reply_code_of_exit(exit_code ?: 1),
 				    said.len ? said.data : "the command has failed");
 	json_object_set(refusal, "result", result);
+	json_object_set(refusal, "request", json_object_get(error, "request"));
 	return refusal;
 }
 
