@@ -146,7 +146,7 @@ static bool serve_domus(struct relay *r, wslay_event_context_ptr frames, int fd)
 									(size_t)n }) == 0;
 }
 
-void https_console_relay(CURL *curl, int fd)
+bool https_console_relay(CURL *curl, int fd)
 {
 	static const struct wslay_event_callbacks callbacks = { receive, transmit, make_mask,
 								begin_frame,
@@ -154,13 +154,16 @@ void https_console_relay(CURL *curl, int fd)
 									take_chunk };
 	struct relay r = { .curl = curl };
 	wslay_event_context_ptr frames;
+	bool is_wanted = true, is_orderly;
 
 	if (wslay_event_context_client_init(&frames, &callbacks, &r) < 0)
-		return;
+		return false;
 	wslay_event_config_set_no_buffering(frames, 1);
-	while (wslay_event_recv(frames) == 0 && wslay_event_send(frames) == 0 &&
-	       (r.pending.len || wslay_event_want_read(frames)) && serve_domus(&r, frames, fd))
-		continue;
+	while (is_wanted && wslay_event_recv(frames) == 0 && wslay_event_send(frames) == 0 &&
+	       (r.pending.len || wslay_event_want_read(frames)))
+		is_wanted = serve_domus(&r, frames, fd);
+	is_orderly = !is_wanted || wslay_event_get_close_received(frames);
 	wslay_event_context_free(frames);
 	buf_free(&r.pending);
+	return is_orderly;
 }

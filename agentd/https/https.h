@@ -40,6 +40,7 @@ json_t *https_upload(struct https *h, const char *name, uint64_t size, int from)
 
 /* console.c. open returns NULL if @curl is now the ticket's WebSocket; relay returns when either side ends. */
 json_t *https_console_open(struct https *h, CURL *curl, const char *ticket);
-void https_console_relay(CURL *curl, int fd);
+/* False: the connection broke before either side closed it. */
+bool https_console_relay(CURL *curl, int fd);
 
 #endif

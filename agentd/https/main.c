@@ -12,6 +12,7 @@
 struct session {
 	struct https https;
 	char temporary[64]; /* the upload that goes with this connection, or "" */
+	bool console_broke; /* the last one; replies to guest.console say so */
 };
 
 /* Takes over @reply. */
@@ -69,8 +70,9 @@ static void serve_upload(struct session *s, const json_t *params)
 	close(fd);
 }
 
-static void serve_console(struct https *h, const json_t *params)
+static void serve_console(struct session *s, const json_t *params)
 {
+	struct https *h = &s->https;
 	json_auto_t *reply = https_call(h, METHOD_CONSOLE_TICKET, params);
 	const char *ticket = jsonr_str(json_object_get(reply, "result"), "ticket");
 	CURL *curl = curl_easy_init();
@@ -81,24 +83,27 @@ static void serve_console(struct https *h, const json_t *params)
 		answer(refusal);
 	} else {
 		fd = answer_with_socket();
-		https_console_relay(curl, fd);
+		s->console_broke = !https_console_relay(curl, fd);
 		close(fd);
 	}
 	curl_easy_cleanup(curl);
 }
 
 /* From here every guest is within reach. The refusal of an unknown certificate describes it. */
-static json_t *call(struct https *h, enum method method, const json_t *params)
+static json_t *call(struct session *s, enum method method, const json_t *params)
 {
+	struct https *h = &s->https;
 	json_t *reply = https_call(h, method, params);
 	json_auto_t *seen =
 		json_is_true(json_object_get(reply, "untrusted")) ? https_look(h) : NULL;
 
 	json_object_set(reply, "certificate", json_object_get(seen, "result"));
-	if (method == METHOD_GUEST_CONSOLE)
-		json_object_update_new(
-			json_object_get(reply, "result"),
-			json_pack("{s:b, s:s, s:s}", "here", 1, "path", h->url, "vnc", h->url));
+	if (method != METHOD_GUEST_CONSOLE)
+		return reply;
+	json_object_set_new(reply, "console_broke", json_boolean(s->console_broke));
+	json_object_update_new(
+		json_object_get(reply, "result"),
+		json_pack("{s:b, s:s, s:s}", "here", 1, "path", h->url, "vnc", h->url));
 	return reply;
 }
 
@@ -115,9 +120,9 @@ static void serve(struct session *s, const char *line)
 	else if (method == METHOD_UPLOAD_WRITE)
 		serve_upload(s, params);
 	else if (method == METHOD_GUEST_CONSOLE && *jsonr_str(params, "open"))
-		serve_console(&s->https, params);
+		serve_console(s, params);
 	else
-		answer(call(&s->https, method, params));
+		answer(call(s, method, params));
 }
 
 int main(int argc, char **argv)

@@ -68,17 +68,22 @@ class TestClients:
         assert json.loads(installed)["result"]["name"] == "far" and web.client("operator")("GET /uploads") == uploads
         web.cluster.wait_guest("far", state="running")
         wait_for(lambda: "?" in run("guest", "console", "far", stdin="?"), 30, "the console does not answer")
-        with subprocess.Popen(switch.command(*far, "guest", "console", "far"), env=switch.environment(), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
-                              bufsize=0) as console:
-            console.stdin.write(b"?")
-            assert console.stdout.read(1)
-            web.cluster.node("n1").daemon("webd", "kill")
-            status = console.wait(60)
-        web.cluster.node("n1").daemon("webd", "start")
-        web.await_nodes()
-        assert status == 7
+
+        def console_after(action, *words):
+            with subprocess.Popen(switch.command(*far, "guest", "console", "far"), env=switch.environment(), stdin=subprocess.PIPE, stdout=subprocess.PIPE,
+                                  bufsize=0) as console:
+                console.stdin.write(b"?")
+                assert console.stdout.read(1)
+                action(*words)
+                return console.wait(60)
+        for node in (web.cluster.node("n1"), n2):
+            status = console_after(node.daemon, "webd", "kill")
+            node.daemon("webd", "start")
+            web.await_nodes()
+            assert status == 7
         run("guest", "screenshot", "far", "far.png")
         assert (tmp_path / "far.png").read_bytes().startswith(b"\x89PNG")
+        assert console_after(run, "guest", "destroy", "far") == 0
         assert "no such guest" in run("guest", "clone", "none", "other", status=3)
         run("pool", "accept", "default", status=8)
 

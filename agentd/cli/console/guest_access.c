@@ -94,12 +94,16 @@ int reach_close(struct cli *cli, struct reach_socket s)
 	if (cli->io->url && (r.code == REPLY_NO_AGENT || r.code == REPLY_UNKNOWN))
 		return cli_fail(cli, REPLY_NO_AGENT, "guest %s: lost the connection to %s",
 				cli->verb->name, cli->io->url);
-	if (r.code != REPLY_DENIED && r.code != REPLY_NOT_FOUND)
-		return 0;
-	return cli_fail(
-		cli, REPLY_DENIED,
-		"guest %s: disconnected, since your access to %s was revoked or has expired",
-		cli->verb->name, cli->args[0]);
+	if (r.code == REPLY_DENIED || r.code == REPLY_NOT_FOUND)
+		return cli_fail(cli, REPLY_DENIED,
+				"guest %s: disconnected, since your access to %s was revoked or "
+				"has expired",
+				cli->verb->name, cli->args[0]);
+	if (cli_bool(r.root, "console_broke"))
+		return cli_fail(cli, REPLY_NO_AGENT,
+				"guest %s: lost the connection to the node of %s", cli->verb->name,
+				cli->args[0]);
+	return 0;
 }
 
 static int send_there(struct cli *cli, const char *node, const char *why)
