@@ -71,6 +71,7 @@ static __attribute__((format(printf, 3, 0))) void complain(struct cli *cli, enum
 	text_safe(&safe, cli->place);
 	buf_str(&safe, cli->place ? ": " : "");
 	text_safe_vprintf(&safe, fmt, ap);
+	upload_name_source(cli, &safe);
 	fflush(cli->io->out);
 	fprintf(cli->io->err, "domus: %s\n", buf_cstr(&safe));
 	failure_add(cli->failure, code, buf_cstr(&safe));

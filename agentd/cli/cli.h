@@ -157,6 +157,7 @@ struct cli {
 	int n_args;
 	struct several *several;	/* while a verb runs for several guests (several.h) */
 	struct failure *failure;	/* NULL: errors are not kept (failure.h) */
+	char upload[64], upload_source[256];	/* the last upload's name, and the caller's for that file (upload.h) */
 	bool conditions_met;		/* a request with them has succeeded (conditions.h) */
 	const char *options[OPT_MAX];	/* NULL: not given; "" or its argument */
 };

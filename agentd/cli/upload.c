@@ -109,12 +109,41 @@ static int send_open_file(struct cli *cli, const char *path, int file, const cha
 				   cli->client.ops->take_fd(cli->client.ctx));
 }
 
+static void note_source(struct cli *cli, const char *name, const char *path)
+{
+	STRCPY(cli->upload, name);
+	if (STRCPY(cli->upload_source, path) < 0)
+		STRCPY(cli->upload_source, basename(path));
+}
+
+static bool is_last_upload(const struct cli *cli, const char *word)
+{
+	return *cli->upload && strstr(word, PROTO_UPLOADS "/") &&
+	       !strcmp(basename(word), cli->upload);
+}
+
+void upload_name_source(const struct cli *cli, struct buf *message)
+{
+	_cleanup_(mem_freep) char *text = buf_take(message);
+
+	for (const char *at = text; *at;) {
+		_cleanup_(mem_freep) char *word = mem_strndup(at, strcspn(at, " :;,'\"") ?: 1);
+
+		if (is_last_upload(cli, word))
+			text_safe(message, cli->upload_source);
+		else
+			buf_str(message, word);
+		at += strlen(word);
+	}
+}
+
 int upload_file(struct cli *cli, const char *path, const char *name, bool is_temporary)
 {
 	int file = open(path, O_RDONLY | O_NONBLOCK | O_CLOEXEC), ret;
 
 	if (file < 0)
 		return cli_error(cli, EXIT_USAGE, "%s: %s", path, strerror(errno));
+	note_source(cli, name, path);
 	ret = send_open_file(cli, path, file, name, is_temporary);
 	close(file);
 	return ret;
@@ -133,8 +162,10 @@ int upload_if_needed(struct cli *cli, json_t *params)
 	uint64_t random;
 
 	if (!upload_is_needed(cli, path)) {
-		if (cli->io->is_jailed && !url_is(path))
+		if (cli->io->is_jailed && !url_is(path)) {
+			note_source(cli, basename(path), path);
 			json_object_set_new(params, "upload", json_string(basename(path)));
+		}
 		return 0;
 	}
 	if (getrandom(&random, sizeof(random), 0) < 0)

@@ -18,5 +18,7 @@ bool upload_is_needed(struct cli *cli, const char *path);
  * agent, and changes them to match. 0, or the exit code after it has told why.
  */
 int upload_if_needed(struct cli *cli, json_t *params);
+/* Where @message has a node's path of the last upload, puts the path that the caller gave. */
+void upload_name_source(const struct cli *cli, struct buf *message);
 
 #endif

@@ -86,6 +86,12 @@ class TestClients:
         assert console_after(run, "guest", "destroy", "far") == 0
         assert "no such guest" in run("guest", "clone", "none", "other", status=3)
         run("pool", "accept", "default", status=8)
+        (tmp_path / "cut off.qcow2").write_bytes(b"QFI\xfb\0\0\0\3" + bytes(4096))
+        for words in (("image", "import", "cut off.qcow2", "cut"),
+                      ("guest", "install", "unmade", "--image", "cut off.qcow2", "--ssh-key", "key", "--os", "generic", "--memory", "32M")):
+            said = run(*words, status=1)
+            assert "cut off.qcow2" in said and "uploads" not in said, said
+        run("volume", "delete", "cut")
 
         web.echo_guest("source")
         for number, state in ((signal.SIGINT, "cancelled"), (signal.SIGHUP, "done")):

@@ -136,6 +136,8 @@ static void print_line(struct cli *cli, struct buf *line)
 	_cleanup_(buf_free) struct buf safe = { 0 };
 
 	text_safe(&safe, buf_cstr(line));
+	if (!cli_flag(cli, OPT_JSON) || is_of_stderr(cli, buf_cstr(line)))
+		upload_name_source(cli, &safe);
 	if (cli->io->out_tty && !cli_flag(cli, OPT_JSON))
 		fputs("\r\033[K", cli->io->out);
 	fflush(cli->io->out);
