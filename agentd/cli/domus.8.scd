@@ -72,6 +72,7 @@ Options may appear anywhere after _COMMAND_.
 	Run the command here, and reach that node over HTTPS; the usual port is 8443. This option must precede _COMMAND_. Files and ports refer to this machine.
 	Token and certificate authority are those of *domus login*, unless *DOMUS_TOKEN* or *DOMUS_TOKEN_FILE*, and *DOMUS_CA_FILE*, are set. What needs root is refused.
 	*apply* and *guest define --import* run without a task, since they read this machine's files.
+	*guest delete --disks* asks about each guest first, and deletes none if you decline one.
 
 *-h*, *--help*
 	Show a one-screen overview. *domus* _COMMAND_ *--help* lists the command's subcommands and options, and *domus* _COMMAND_ _SUBCOMMAND_ *--help* describes one subcommand.

@@ -17,6 +17,7 @@ struct chosen {
 
 struct several {
 	VEC(struct chosen) guests;
+	json_t *seen; /* their names, as keys */
 	struct chosen *present;
 	struct reply stamp; /* of the last answer; owns nothing */
 };
@@ -53,12 +54,11 @@ static int choose_by(struct cli *cli, const char *word, const json_t *list, json
 
 static int choose(struct cli *cli)
 {
-	json_auto_t *seen = json_object();
 	struct reply r;
 	int ret = cli_call(cli, METHOD_GUEST_LIST, json_pack("{s:b}", "current", 1), &r);
 
 	for (int i = 0; ret == 0 && i < cli->n_args; i++)
-		ret = choose_by(cli, cli->args[i], r.result, seen);
+		ret = choose_by(cli, cli->args[i], r.result, cli->several->seen);
 	cli->several->stamp = r;
 	reply_clear(&r);
 	return ret;
@@ -80,7 +80,7 @@ void several_keep(struct several *s, const struct reply *r, const json_t *result
 	s->stamp = *r;
 }
 
-static void take_turn(struct cli *cli, struct chosen *g)
+static void take_turn(struct cli *cli, struct chosen *g, cli_fn *handler)
 {
 	char **args = cli->args;
 	int n_args = cli->n_args;
@@ -88,7 +88,7 @@ static void take_turn(struct cli *cli, struct chosen *g)
 	cli->several->present = g;
 	cli->args = &g->name;
 	cli->n_args = 1;
-	g->exit_code = g->wait ? g->wait(cli, g->state) : cli->verb->run(cli);
+	g->exit_code = g->wait ? g->wait(cli, g->state) : handler(cli);
 	cli->args = args;
 	cli->n_args = n_args;
 	fflush(cli->io->out);
@@ -103,10 +103,10 @@ static int run_all(struct cli *cli)
 	int ret = 0;
 
 	vec_each(g, &s->guests)
-		take_turn(cli, g);
+		take_turn(cli, g, cli->verb->run);
 	vec_each(g, &s->guests) {
 		if (g->wait)
-			take_turn(cli, g);
+			take_turn(cli, g, cli->verb->run);
 		ret = ret ?: g->exit_code;
 		json_array_append_new(results,
 				      json_pack("{s:s, s:i, s:O?}", "name", g->name, "exit_code",
@@ -118,10 +118,39 @@ static int run_all(struct cli *cli)
 	return ret;
 }
 
+static void several_clear(struct several *s)
+{
+	struct chosen *g;
+
+	vec_each(g, &s->guests) {
+		free(g->name);
+		free(g->state);
+		json_decref(g->result);
+	}
+	vec_free(&s->guests);
+	json_decref(s->seen);
+}
+
+int several_ask(struct cli *cli, cli_fn *ask)
+{
+	_cleanup_(several_clear) struct several s = { .seen = json_object() };
+	int ret;
+
+	cli->several = &s;
+	ret = choose(cli);
+	for (size_t i = 0; ret == 0 && i < s.guests.n; i++) {
+		take_turn(cli, &s.guests.v[i], ask);
+		ret = s.guests.v[i].exit_code;
+		if (ret == 0 && i + 1 == s.guests.n)
+			ret = choose(cli);
+	}
+	cli->several = NULL;
+	return ret;
+}
+
 int several_run(struct cli *cli)
 {
-	struct several s = { 0 };
-	struct chosen *g;
+	_cleanup_(several_clear) struct several s = { .seen = json_object() };
 	int ret;
 
 	if (cli->n_args == 1 && !several_is_pattern(cli->args[0]))
@@ -133,11 +162,5 @@ int several_run(struct cli *cli)
 	cli->several = &s;
 	ret = choose(cli) ?: run_all(cli);
 	cli->several = NULL;
-	vec_each(g, &s.guests) {
-		free(g->name);
-		free(g->state);
-		json_decref(g->result);
-	}
-	vec_free(&s.guests);
 	return ret;
 }

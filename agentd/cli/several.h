@@ -14,6 +14,12 @@
  */
 int several_run(struct cli *cli);
 
+/*
+ * Calls @ask as a handler for each guest, until one returns an exit code. That includes guests
+ * that come to fit a pattern while it waits for an answer.
+ */
+int several_ask(struct cli *cli, cli_fn *ask);
+
 /* Whether @word has wildcards, and so need not be a name. */
 bool several_is_pattern(const char *word);
 

@@ -52,6 +52,14 @@ class TestClients:
             done = switch.exec(*far, *words, check=False, stdin=stdin)
             assert done.returncode == status, done.stderr
             return done.stderr if status else done.stdout
+
+        def answer(keys, *words, status=0):
+            ours, theirs = os.openpty()
+            with open(ours, "wb", 0) as keyboard, open(theirs, "rb") as terminal:
+                keyboard.write(keys)
+                done = subprocess.run(switch.command(*far, *words), env=switch.environment(), stdin=terminal, capture_output=True, text=True, timeout=60)
+            assert done.returncode == status, done.stderr
+            return done.stdout + done.stderr
         token, fingerprint = f"\ufeff{web.tokens['operator']}\r\n", web.admin("GET /web")["certificate"]["fingerprint"]
         assert "domus login" in run("--url", web.url(), "status", status=8)
         assert fingerprint in run("login", web.url(), stdin=token, status=4)
@@ -101,6 +109,14 @@ class TestClients:
                 clone.send_signal(number)
             await_none(web.cluster)
             assert domus(n2, "task", "list", "--current")[-1]["state"] == state
+
+        web.admin("POST /guests/afar/backups", to="nas")
+        said = answer(b"y\n", "backup", "restore", "afar")
+        assert said.count("restoring guest afar") == 1 and "restored" in said, said
+        said = answer(b"y\nn\n", "guest", "delete", "*far", "--disks", status=4)
+        assert re.findall(r"Delete (\w+) and all data on default/\1", said) == ["afar", "far"] and len(web.admin("GET /guests?name=*far&current=true")) == 2
+        answer(b"y\ny\n", "guest", "delete", "far", "afar", "--disks")
+        assert not web.admin("GET /guests?name=*far&current=true")
         assert json.loads(run("logout", "--json"))["result"] == {"url": web.url()}
         run("status", status=7)
 

@@ -5,6 +5,7 @@
 
 #include "cli/guest/change.h"
 #include "cli/rollback.h"
+#include "cli/several.h"
 #include "cli/task/task_show.h"
 #include "cli/text.h"
 #include "cli/upload.h"
@@ -23,6 +24,7 @@
 
 struct submission {
 	json_t *words, *files, *uploads;
+	json_t *shown; /* lines of the plan, which are left out when the log repeats them */
 };
 
 static void submission_clear(struct submission *s)
@@ -30,6 +32,7 @@ static void submission_clear(struct submission *s)
 	json_decref(s->words);
 	json_decref(s->files);
 	json_decref(s->uploads);
+	json_decref(s->shown);
 }
 
 /* The file's own name tells its system; the number keeps two runs apart. */
@@ -83,8 +86,6 @@ static int compose(struct cli *cli, struct submission *s)
 {
 	int ret = 0;
 
-	*s = (struct submission){ json_pack("[s, s]", cli->noun, cli->verb->name), json_object(),
-				  json_array() };
 	for (int o = OPT_MAX - 1; o >= 0 && ret == 0; o--)
 		if (cli->options[o] && o != OPT_KEY)
 			ret = add_option(cli, s, o);
@@ -94,33 +95,72 @@ static int compose(struct cli *cli, struct submission *s)
 	return ret;
 }
 
-static int ask(struct cli *cli)
+/* Prints the output of --dry-run, and keeps its lines as the keys of @shown. */
+static int show_plan(struct cli *cli, json_t *shown)
+{
+	_cleanup_(mem_freep) char *text = NULL;
+	const struct cli_io *own = cli->io;
+	struct cli_io io = *own;
+	size_t len;
+	int ret;
+
+	io.out_tty = false;
+	io.out = open_memstream(&text, &len);
+	if (!io.out)
+		return cli_error(cli, 1, "out of memory");
+	cli->io = &io;
+	cli->options[OPT_DRY_RUN] = "";
+	ret = cli->verb->run(cli);
+	cli->options[OPT_DRY_RUN] = NULL;
+	cli->io = own;
+	fclose(io.out);
+	fputs(text, own->out);
+	for (char *rest = text; rest && *rest;)
+		json_object_set_new(shown, strsep(&rest, "\n"), json_true());
+	return ret;
+}
+
+static int confirm(struct cli *cli, const char *action)
 {
 	_cleanup_(buf_free) struct buf question = { 0 };
-	bool has_plan = cli->verb->options & OPT(DRY_RUN);
-	int ret = 0;
 
-	if (!(cli->verb->options & OPT(YES)) || !cli->io->in_tty || cli_flag(cli, OPT_YES))
-		return 0;
-	if (cli->verb->run == guest_delete && cli->n_args == 1 && !strpbrk(cli->args[0], "*?["))
-		return guest_delete_ask(cli);
-	if (has_plan) {
-		cli->options[OPT_DRY_RUN] = "";
-		ret = cli->verb->run(cli);
-		cli->options[OPT_DRY_RUN] = NULL;
-	}
-	buf_str(&question, has_plan ? "Restore" : "Delete, with all data on the disks,");
+	buf_str(&question, action);
 	for (int i = 0; i < cli->n_args; i++)
 		buf_printf(&question, " %s", cli->args[i]);
 	buf_str(&question, "?");
-	return ret || cli_agrees(cli, question.data)
-		       ? ret
+	return cli_agrees(cli, question.data)
+		       ? 0
 		       : cli_error(cli, EXIT_REFUSED, "cancelled; nothing was changed");
+}
+
+/* One task deletes them all, so one refusal keeps them all. */
+static int confirm_each_guest(struct cli *cli)
+{
+	int ret = several_ask(cli, guest_delete_ask);
+
+	if (ret == EXIT_REFUSED && (cli->n_args > 1 || several_is_pattern(cli->args[0])))
+		cli_error(cli, 0, "no guest was deleted");
+	return ret;
+}
+
+/* With --json a plan would be a second object in the output. */
+static int ask(struct cli *cli, json_t *shown)
+{
+	if (!(cli->verb->options & OPT(YES)) || !cli->io->in_tty || cli_flag(cli, OPT_YES))
+		return 0;
+	if (cli->verb->run == guest_delete)
+		return confirm_each_guest(cli);
+	if (!(cli->verb->options & OPT(DRY_RUN)))
+		return confirm(cli, "Delete, with all data on the disks,");
+	if (cli_flag(cli, OPT_JSON))
+		return confirm(cli, "Restore");
+	return show_plan(cli, shown) ?: confirm(cli, "Restore");
 }
 
 struct watcher {
 	int64_t id, at;
 	struct buf line;
+	json_t *shown;
 	bool has_cancelled;
 };
 
@@ -158,10 +198,12 @@ static void print_log(struct cli *cli, struct watcher *w)
 			     &r))
 			return;
 		for (const char *c = cli_str(r.result, "text"); *c; c++)
-			if (*c == '\n')
-				print_line(cli, &w->line);
-			else
+			if (*c != '\n')
 				buf_char(&w->line, *c);
+			else if (json_object_del(w->shown, buf_cstr(&w->line)) == 0)
+				buf_clear(&w->line);
+			else
+				print_line(cli, &w->line);
 		more = cli_bool(r.result, "more") && cli_int(r.result, "next") > w->at;
 		w->at = cli_int(r.result, "next");
 	}
@@ -187,7 +229,7 @@ static int follow_task(struct cli *cli, struct submission *s, int64_t id)
 {
 	json_auto_t *filter = json_pack("{s:I}", "id", (json_int_t)id);
 	_cleanup_(reply_clear) struct reply r = { 0 };
-	struct watcher w = { .id = id };
+	struct watcher w = { .id = id, .shown = s->shown };
 	struct follow f = { .cli = cli,
 			    .method = METHOD_TASK_SHOW,
 			    .filter = filter,
@@ -223,8 +265,11 @@ static int submit(struct cli *cli, struct submission *s, enum task_kind kind, bo
 
 int url_task(struct cli *cli, enum task_kind kind, bool detaches)
 {
-	_cleanup_(submission_clear) struct submission s = { 0 };
-	int ret = cli_connect(cli) ?: ask(cli);
+	_cleanup_(submission_clear) struct submission s = {
+		json_pack("[s, s]", cli->noun, cli->verb->name), json_object(), json_array(),
+		json_object()
+	};
+	int ret = cli_connect(cli) ?: ask(cli, s.shown);
 
 	if (ret)
 		return ret;
