@@ -41,6 +41,7 @@ class TestStreams:
         got = events_in(until(resumed, is_about(mine)))
         assert len(got) > 60 and got == api(f"GET /events?after={last}&max={len(got)}")["events"]
         assert len(events_in(until(api.events(f"?after=0&kind=guest.def*&subject={mine}", by_websocket=by_websocket), is_about(mine)))) == 1
+        assert [event["kind"] for event in api(f"GET /events?kind=guest.def*&subject={mine}&severity=info&max=1")["events"]] == ["guest.defined"]
         api("DELETE /tokens/limited/stream")
         assert until(limited, lambda message: message["type"] == "end") and not list(limited)
 
