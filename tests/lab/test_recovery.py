@@ -148,7 +148,8 @@ def test_a_guest_that_was_restored_into_another_pool_stays_there(own):
 
     own.ask("guest", "start", "web", "--force")
     own.ask(*RESTORE, "--old-cluster-is-off", timeout=300)
-    assert own.guest("web")["spec"]["disks"][0]["pool"] == "other" and own.ask("backup", "create", "web")
+    assert own.guest("web")["spec"]["disks"][0]["pool"] == "other"
+    wait_for(lambda: own.guest("web")["backups"]["last"], 90, "the job, which is on again, makes no backup", 0.2)
 
 
 def test_changes_between_two_runs_stay(own):
