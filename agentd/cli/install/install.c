@@ -8,7 +8,6 @@
 #include "spec/spec.h"
 #include "cli/text.h"
 
-#include <net/if.h>
 #include <stdarg.h>
 #include <string.h>
 
@@ -175,7 +174,7 @@ static int check_node(struct install *in)
 
 	if (node)
 		return install_order(in, METHOD_NODE_SHOW, json_pack("{s:s}", "node", node));
-	if (strcmp(bridge, "none") && !if_nametoindex(bridge))
+	if (strcmp(bridge, "none") && !install_has_bridge(in, bridge))
 		return install_error(
 			in, EXIT_USAGE,
 			"this node has no bridge %s; create it, or choose another node with --on",
@@ -243,6 +242,7 @@ static void clear_up(struct install *in, int exit_code)
 	buf_free(&in->answers);
 	buf_free(&in->network);
 	json_decref(in->pools);
+	json_decref(in->bridges);
 	json_decref(in->system);
 	json_decref(in->spec);
 	free(in->source.place);
@@ -257,6 +257,7 @@ int guest_install(struct cli *cli)
 		choose_pool,
 		claim,
 		check_name_is_free,
+		install_find_bridges,
 		check_node,
 		open_scratch,
 		install_find_source,

@@ -32,8 +32,9 @@ struct install {
 	const char *name;
 	struct scratch scratch;
 	struct install_source source;
-	json_t *pools;  /* as pool.list gives them */
-	json_t *system; /* as domus-osinfo gives it */
+	json_t *pools;   /* as pool.list gives them */
+	json_t *bridges; /* the names of this node's */
+	json_t *system;  /* as domus-osinfo gives it */
 	json_t *spec;
 	bool xen; /* the guest becomes an HVM guest of Xen */
 
@@ -70,6 +71,9 @@ void install_say(struct install *in, const char *fmt, ...) __attribute__((format
 int install_order(struct install *in, enum method method, json_t *params);
 /* Has the agent write @v to @path. */
 int install_export(struct install *in, const struct volume_name *v, const char *path);
+/* Sets `bridges`, which install_has_bridge() needs. */
+int install_find_bridges(struct install *in);
+bool install_has_bridge(const struct install *in, const char *name);
 /* The folder of a pool of files; NULL for any other. */
 const char *install_pool_folder(const struct install *in, const char *pool);
 

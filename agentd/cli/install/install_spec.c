@@ -8,7 +8,6 @@
 #include "cli/text.h"
 #include "spec/spec_xen.h"
 
-#include <glob.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -110,17 +109,13 @@ static void set_drives(struct install *in)
 }
 
 /* Appends the names of this host's bridges, and counts them. */
-static size_t list_bridges(struct buf *names)
+static size_t list_bridges(const struct install *in, struct buf *names)
 {
-	glob_t found = { 0 };
+	json_t *bridge;
 	size_t n;
 
-	glob("/sys/class/net/*/bridge", 0, NULL, &found);
-	for (n = 0; n < found.gl_pathc; n++) {
-		*strrchr(found.gl_pathv[n], '/') = '\0';
-		buf_printf(names, "%s%s", n ? ", " : "", basename(found.gl_pathv[n]));
-	}
-	globfree(&found);
+	json_array_foreach(in->bridges, n, bridge)
+		buf_printf(names, "%s%s", n ? ", " : "", json_string_value(bridge));
 	return n;
 }
 
@@ -133,7 +128,7 @@ static int set_card(struct install *in)
 					     : "e1000e";
 	_cleanup_(buf_free) struct buf bridges = { 0 };
 
-	if (!bridge && list_bridges(&bridges) > 1)
+	if (!bridge && list_bridges(in, &bridges) > 1)
 		return install_error(in, EXIT_USAGE,
 				     "this host has several bridges (%s); choose one with "
 				     "--bridge, or use --bridge none",
