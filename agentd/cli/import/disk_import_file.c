@@ -2,6 +2,7 @@
  * Finds the files that a foreign description names. */
 #include "disk_import.h"
 
+#include <ctype.h>
 #include <fcntl.h>
 #include <stdlib.h>
 #include <sys/stat.h>
@@ -38,6 +39,27 @@ static bool find_beside(const char *neighbour, const char *name, char ret[static
 	return S_ISREG(st.st_mode) && realpath(path.data, ret);
 }
 
+/* An upload has one underscore for each run of signs that a name cannot have: "Windows_10.vmdk". */
+static bool find_by_name(const char *neighbour, const char *path, char ret[static PATH_MAX])
+{
+	_cleanup_(buf_free) struct buf name = { 0 };
+	bool was_plain = true;
+
+	if (strncmp(neighbour, PROTO_UPLOADS "/", strlen(PROTO_UPLOADS "/")) != 0)
+		return find_beside(neighbour, basename(path), ret);
+	for (const char *c = basename(path); *c; c++) {
+		bool is_plain = isalnum((unsigned char)*c) || strchr("._-", *c);
+
+		if (is_plain || was_plain)
+			buf_add(&name, is_plain ? c : "_", 1);
+		was_plain = is_plain;
+	}
+	if (find_beside(neighbour, buf_cstr(&name), ret))
+		return true;
+	buf_str(&name, ".raw"); /* a copy of a logical volume */
+	return find_beside(neighbour, name.data, ret);
+}
+
 /* ESXi's NAME.vmdk is a text that names the raw file NAME-flat.vmdk. */
 static bool follow_descriptor(struct brought *one)
 {
@@ -52,7 +74,7 @@ static bool follow_descriptor(struct brought *one)
 	return extent && !strstr(extent + 1, "\nRW ") &&
 	       sscanf(extent, " RW %*s %15s \"%255[^\"]\" %ld", kind, name, &offset) >= 2 &&
 	       !offset && (!strcmp(kind, "VMFS") || !strcmp(kind, "FLAT")) &&
-	       find_beside(one->path, basename(name), one->path);
+	       find_by_name(one->path, name, one->path);
 }
 
 static bool has_ending(const char *path, const char *ending)
@@ -77,7 +99,7 @@ bool bring_locate(const char *described_in, struct brought *one, struct err *ret
 			return true;
 		}
 	} else if (!find_beside(described_in, path, one->path) &&
-		   !find_beside(described_in, basename(path), one->path)) {
+		   !find_by_name(described_in, path, one->path)) {
 		/* The rest of a server's address may be a password. */
 		err_set(ret_err, -ENOENT,
 			"%.*s is not on this node; copy it there, or next to this file",
