@@ -312,6 +312,31 @@ static int run_manage(struct cli *cli)
 	return cli_order(cli, METHOD_GUEST_MANAGE, json_pack("{s:s, s:s}", "name", cli->args[0], "manager", cli->args[1]), done);
 }
 
+static bool has_job(const json_t *guest, const char *job)
+{
+	json_t *turn;
+	size_t i;
+
+	json_array_foreach(json_object_get(json_object_get(guest, "backups"), "turns"), i, turn)
+		if (!strcmp(cli_str(turn, "job"), job))
+			return true;
+	return false;
+}
+
+/* A job chooses its guests by name. */
+static void warn_of_lost_jobs(struct cli *cli, const json_t *before, const char *name)
+{
+	json_t *turns = json_object_get(json_object_get(before, "backups"), "turns"), *turn;
+	_cleanup_(reply_clear) struct reply after = { 0 };
+	size_t i;
+
+	if (!json_array_size(turns) || !cli_try(cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", name), &after))
+		return;
+	json_array_foreach(turns, i, turn)
+		if (!has_job(after.result, cli_str(turn, "job")))
+			cli_error(cli, 0, "the backup job %s no longer covers %s; add the new name to its guests", cli_str(turn, "job"), name);
+}
+
 static int run_rename(struct cli *cli)
 {
 	_cleanup_(reply_clear) struct reply before = { 0 };
@@ -324,6 +349,8 @@ static int run_rename(struct cli *cli)
 				 cli->args[0], cli->args[0]);
 	snprintf(done, sizeof(done), "renamed %s to %s; its volumes keep their names", cli->args[0], cli->args[1]);
 	ret = ret ?: cli_order(cli, METHOD_GUEST_RENAME, cli_forced(cli, json_pack("{s:s, s:s}", "name", cli->args[0], "to", cli->args[1])), done);
+	if (ret == 0)
+		warn_of_lost_jobs(cli, before.result, cli->args[1]);
 	if (ret == 0 && *place)
 		cli_error(cli, 0, "its backups keep the old name; see `domus backup list %s --in %s`", cli->args[0], place);
 	return ret;
