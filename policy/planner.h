@@ -91,6 +91,7 @@ typedef VEC(struct place_term) place_terms;
 struct place_candidate {
 	uint32_t node;
 	bool out;
+	uint32_t line;		/* of the rule that it is out by, or 0 */
 	uint32_t per_mille;	/* all terms together; 0 if it is out */
 	place_terms terms;
 	char why[MODEL_TEXT_MAX];	/* "memory 12 %", "no room, ..."; a rule with its line */

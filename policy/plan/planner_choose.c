@@ -348,9 +348,10 @@ void planner_explain(struct planner *p, const char *guest, const struct place_wi
 {
 	struct planner_guest *g = planner_find(p, guest);
 	struct ask a = planner_ask(&g, 1, wish);
+	size_t mark = planner_mark(p);
 	struct buf why = { 0 };
 
-	planner_count(p, g, -1);
+	planner_suppose(p, g, NOWHERE, NOWHERE);
 	for (uint32_t i = 0; i < p->nodes.n; i++) {
 		struct place_candidate c = { .node = p->nodes.v[i].id };
 		struct verdict v;
@@ -360,11 +361,12 @@ void planner_explain(struct planner *p, const char *guest, const struct place_wi
 		buf_clear(&why);
 		v = tell(p, &a, i, &c.terms, &why);
 		c.out = v.out != NULL;
+		c.line = c.out ? v.line : 0;
 		c.per_mille = c.out ? 0 : planner_per_mille(v.cost);
 		STRCPY(c.why, SAY(buf_cstr(&why)));
 		vec_push(ret, c);
 	}
-	planner_count(p, g, 1);
+	planner_back(p, mark);
 	buf_free(&why);
 }
 

@@ -66,8 +66,9 @@ static json_t *candidates_json(const struct model *m, const char *guest)
 
 	stand(m, guest, &candidates);
 	vec_each(c, &candidates)
-		json_array_append_new(list, json_pack("{s:s, s:b, s:o, s:s}", "node", model_node_name(m, c->node), "out", (int)c->out, "cost",
-						      c->out ? json_null() : json_integer(c->per_mille), "why", c->why));
+		json_array_append_new(list, json_pack("{s:s, s:b, s:o, s:s, s:o*}", "node", model_node_name(m, c->node), "out", (int)c->out, "cost",
+						      c->out ? json_null() : json_integer(c->per_mille), "why", c->why,
+						      "rule_line", c->line ? json_integer(c->line) : NULL));
 	place_candidates_free(&candidates);
 	return list;
 }
