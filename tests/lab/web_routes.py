@@ -80,12 +80,13 @@ def tour_definition(web, api, guest):
     assert "<domain" in str(api(f"GET {guest}/export?format=libvirt"))
     api(f"POST {guest}/clone", to="copy")
     api("POST /guests/copy/rename", to="twin")
-    api("PUT /uploads/old.cfg", b'name = "old"\ntype = "hvm"\nmemory = 32\ndisk = ["/var/lib/xen/echo.raw,raw,hda,rw"]\n')
+    api("PUT /uploads/old_1_.raw", echoguest.disk())
+    api("PUT /uploads/old.cfg", b'name = "old"\ntype = "hvm"\nmemory = 32\ndisk = ["/var/lib/xen/old (1),raw,hda,rw"]\n')
     assert api("POST /guests/old/import?plan=true", file="/uploads/old.cfg")["definition"]["name"] == "old"
     api("POST /guests/old/import", file="/uploads/old.cfg")
-    assert "old-echo" in api("DELETE /guests/old?disks=true")["output"]
-    api("POST /guests/new/install?plan=true", image="/uploads/echo.raw", os="generic", **QUICK)
-    api("POST /guests/new/install", image="/uploads/echo.raw", os="generic", **QUICK)
+    assert "default/old-1" in api("DELETE /guests/old?disks=true")["output"]
+    assert api("POST /guests/new/install?plan=true", image="/uploads/echo.raw", os="generic", **QUICK)["spec"]["nics"][0]["bridge"] == "br0"
+    api("POST /guests/new/install", image="/uploads/echo.raw", os="generic", bridge="br0", **QUICK)
     assert api("POST /guests/new/stop", now=True)["spec"]["nics"][0]["bridge"] == "br0"
     api("DELETE /guests/new")
     assert api("GET /uploads/cd.iso") in api("GET /uploads")
@@ -118,6 +119,7 @@ def tour_power(api, guest):
     assert api(f"POST {guest}/migrate?plan=true")["steps"]
     api(f"POST {guest}/migrate", bandwidth="1M", status=202, headers=ASYNC)
     api(f"GET {guest}")
+    api(f"GET {guest}/migration")
     api(f"POST {guest}/stay")
     wait_for(lambda: api(f"GET {guest}")["state"] == "running", 30, "it migrates on")
     assert api(f"POST {guest}/migrate", to="n3")["last_move"]["to"] == "n3"

@@ -186,6 +186,34 @@ static const char *summary_of(const char *id)
 	return NULL;
 }
 
+/* "{pool}", "/{name}", "--disk-size={disk_size}", "{rules:file}": docs/api.md explains them. */
+static json_t *word_of(const struct route_param *p)
+{
+	bool is_file = p->type == VALUE_FILE || p->type == VALUE_FILES || p->type == VALUE_OBJECT;
+	_cleanup_(buf_free) struct buf word = { 0 };
+
+	if (p->use == USE_WORD)
+		return json_string(p->name);
+	if (p->use == USE_SUFFIX)
+		buf_char(&word, p->separator);
+	if (p->use == USE_OPTION) {
+		buf_printf(&word, "--%s=", p->name);
+		replace(word.data, "_", '-');
+	}
+	buf_printf(&word, "{%s%s}", p->name, is_file ? ":file" : "");
+	return json_string(word.data);
+}
+
+static json_t *words_of(const struct route *r)
+{
+	json_t *words = r->kind == ROUTE_COMMAND ? json_array() : NULL;
+
+	for (const struct route_param *p = r->own; words && p && p->name; p++)
+		if (p->use >= USE_ARGUMENT && p->use <= USE_WORD)
+			json_array_append_new(words, word_of(p));
+	return words;
+}
+
 json_t *operation_of(json_t *all, const struct route *r)
 {
 	const char *command = r->command ?: "";
@@ -195,12 +223,13 @@ json_t *operation_of(json_t *all, const struct route *r)
 	enum role role = method_role(r->method);
 
 	replace(words, " -", '_');
-	return json_pack("{s:s, s:s, s:s*, s:[s%], s:s, s:s*, s:o*, s:o, s:o*, s:o}", "operationId",
-			 r->id ?: words, "summary", summary, "description",
+	return json_pack("{s:s, s:s, s:s*, s:[s%], s:s, s:s*, s:o*, s:o*, s:o, s:o*, s:o}",
+			 "operationId", r->id ?: words, "summary", summary, "description",
 			 r->kind == ROUTE_METHOD && !r->member ? method_help(r->method) : NULL,
 			 "tags", r->path + 1, strcspn(r->path + 1, "/"), "x-role",
 			 role_text(role == ROLE_HOSTS ? ROLE_ADMIN : role), "x-command", r->command,
-			 "security", route_needs_credential(r) ? NULL : json_array(), "parameters",
+			 "x-words", words_of(r), "security",
+			 route_needs_credential(r) ? NULL : json_array(), "parameters",
 			 parameters_of(all, r), "requestBody", body_of(all, r), "responses",
 			 responses_of(all, r));
 }

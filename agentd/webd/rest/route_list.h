@@ -157,6 +157,8 @@ ROUTE(COMMAND, POST, "/guests/{name}/migrate", "guest migrate", GUEST_MIGRATE, "
       WAITS, PLAN("plan migrate", "Plan"),
       TAKES(A_GUEST, MAY_ARG(NODE, to, "default: the best node"), FLAG(force), FLAG(with_disks),
 	    FLAG(plain), OPTION(SIZE, bandwidth), OPTION(NUMBER, streams)))
+ROUTE(VISIT, GET, "/guests/{name}/migration", NULL, GUEST_SHOW, "Move|null", .member = "move",
+      NAMED("guest_migration", "show its migration with the progress, which only its node knows"))
 ROUTE(METHOD, POST, "/guests/{name}/stay", "guest stay", GUEST_STAY, "Done")
 
 ROUTE(COMMAND, POST, "/guests/{name}/disks", "guest disk add", GUEST_CHANGE, "ChangedGuest",
