@@ -12,7 +12,7 @@ domus-webd - the HTTPS server of a Domus node
 
 # DESCRIPTION
 
-*domus-webd* serves the REST API, event streams, consoles, metrics and Redfish. _/usr/share/doc/domus/docs/api.md_ introduces them, and _/api/v1/openapi.json_ describes each route.
+*domus-webd* serves the web console, the REST API, event streams, consoles, metrics and Redfish. _/usr/share/doc/domus/docs/api.md_ and _console.md_ introduce them, and _/api/v1/openapi.json_ describes each route.
 It listens on all addresses while *domus web on* holds, and gets its port and certificates from the agent; see *domus-web*(7). It has no files.
 
 It runs as the account *domus-web*, which has no role. The agent checks the credential of each request. A read is cached for one credential and one ledger index, and for at most a second.

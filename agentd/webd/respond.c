@@ -23,7 +23,7 @@ static const struct {
 	{ REPLY_NO_AGENT, 503 },    { REPLY_NO_AGENT, 502 },   { REPLY_UNKNOWN, 504 },
 };
 
-static const char *const always[][2] = {
+static const char *const defaults[][2] = {
 	{ "Cache-Control", "no-store" },
 	{ "Content-Security-Policy", "default-src 'self'; frame-ancestors 'none'" },
 	{ "Referrer-Policy", "same-origin" },
@@ -48,8 +48,9 @@ void respond_stream(struct exchange *x, unsigned status, const char *type,
 	const struct stamp stamp = agent_stamp(x->server->agent);
 
 	exchange_respond(x, status, response);
-	for (size_t i = 0; i < ARRAY_SIZE(always); i++)
-		MHD_add_response_header(response, always[i][0], always[i][1]);
+	for (size_t i = 0; i < ARRAY_SIZE(defaults); i++)
+		if (!MHD_get_response_header(response, defaults[i][0]))
+			MHD_add_response_header(response, defaults[i][0], defaults[i][1]);
 	if (type)
 		MHD_add_response_header(response, "Content-Type", type);
 	MHD_add_response_header(response, "Domus-Current", stamp.current ? "true" : "false");

@@ -14,15 +14,9 @@ domus-webd.install := sbin
 MANUALS += agentd/webd/domus-webd.8.scd
 
 # The assembler includes these files.
-$(B)/obj/agentd/webd/serve/files.o: $(B)/made/openapi.json $(wildcard agentd/webd/page/*)
+$(B)/obj/agentd/webd/serve/files.o: $(B)/made/openapi.json $(B)/made/console/files.inc
 
 .PHONY: install-monitoring
 install: install-monitoring
 install-monitoring:
 	install -D -m 0644 -t $(DESTDIR)$(PREFIX)/share/domus/monitoring agentd/webd/monitoring/*
-
-# Debian's eslint is too old, so this needs npm, and is no part of make lint.
-.PHONY: lint-page
-lint-page:
-	@npm install --silent --ignore-scripts --no-audit --prefix $(B)/npm eslint@9.17.0
-	@NODE_PATH=$(abspath $(B))/npm/node_modules $(B)/npm/node_modules/.bin/eslint -c tests/lint/eslint.config.cjs agentd/webd/page

@@ -2,42 +2,79 @@
  * The files that are built into the program, so that it needs none of the host's. */
 #include "serve.h"
 
+/* xterm writes style elements, and noVNC makes images of its data. Scripts come only from here. */
+#define PAGE_POLICY \
+	"default-src 'self'; style-src 'self' 'unsafe-inline'; img-src 'self' data:; " \
+	"object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+#define FOR_EVER "max-age=31536000, immutable" /* an asset's name has its checksum */
+
 #define EMBED(name, path) \
-	extern const char name[]; /* NOLINT(bugprone-macro-parentheses): a declaration */ \
-	__asm__(".pushsection .rodata\n" #name ": .incbin \"" path "\"\n.byte 0\n.popsection")
+	extern const char name[], name##_end[]; /* NOLINT(bugprone-macro-parentheses) */ \
+	__asm__(".pushsection .rodata\n" #name ": .incbin \"" path "\"\n" #name \
+		"_end:\n.popsection")
 
 EMBED(description, "openapi.json");
-EMBED(login_html, "agentd/webd/page/login.html");
-EMBED(login_css, "agentd/webd/page/login.css");
-EMBED(login_js, "agentd/webd/page/login.js");
+#define CONSOLE_FILE(name, path, type) \
+	EMBED(name, "console/site" path); \
+	EMBED(name##_gzip, "console/site" path ".gz");
+#include <console/files.inc>
+#undef CONSOLE_FILE
 
-static const struct {
-	const char *path, *type, *text;
-} pages[] = {
-	{ "/", "text/html; charset=utf-8", login_html },
-	{ "/login", "text/html; charset=utf-8", login_html },
-	{ "/login.css", "text/css", login_css },
-	{ "/login.js", "text/javascript", login_js },
+struct bytes {
+	const char *begin, *end;
 };
 
-static void respond_with(struct exchange *x, const char *type, const char *text)
+/* The first is the page itself. */
+static const struct file {
+	const char *path, *type;
+	struct bytes plain, gzip;
+} files[] = {
+#define CONSOLE_FILE(name, path, type) \
+	{ path, type, { name, name##_end }, { name##_gzip, name##_gzip_end } },
+#include <console/files.inc>
+};
+
+static struct MHD_Response *response_of(struct bytes b)
 {
-	respond(x, MHD_HTTP_OK, type,
-		MHD_create_response_from_buffer(strlen(text), (void *)text,
-						MHD_RESPMEM_PERSISTENT));
+	return MHD_create_response_from_buffer((size_t)(b.end - b.begin), (void *)b.begin,
+					       MHD_RESPMEM_PERSISTENT);
 }
 
 void serve_description(struct exchange *x)
 {
-	respond_with(x, TYPE_JSON, description);
+	respond(x, MHD_HTTP_OK, TYPE_JSON,
+		response_of((struct bytes){ description, description_end }));
+}
+
+/* Only the page knows the paths of its views. A program that mistypes a route still gets 404. */
+static const struct file *find_file(const struct exchange *x)
+{
+	for (size_t i = 1; i < ARRAY_SIZE(files); i++)
+		if (!strcmp(files[i].path, x->path))
+			return &files[i];
+	if (!strncmp(x->path, "/api/", strlen("/api/")))
+		return NULL;
+	return !strcmp(x->path, "/") || header_has(exchange_header(x, "Accept"), "text/html")
+		       ? files
+		       : NULL;
 }
 
 bool serve_page(struct exchange *x)
 {
-	for (size_t i = 0; i < ARRAY_SIZE(pages) && !strcmp(x->verb, "GET"); i++)
-		if (!strcmp(pages[i].path, x->path)) {
-			respond_with(x, pages[i].type, pages[i].text);
-			return true;
-		}
-	return false;
+	bool takes_gzip = header_has(exchange_header(x, "Accept-Encoding"), "gzip");
+	const struct file *file = find_file(x);
+	struct MHD_Response *response;
+
+	if (!file || strcmp(x->verb, "GET") != 0)
+		return false;
+	response = response_of(takes_gzip ? file->gzip : file->plain);
+	MHD_add_response_header(response, "Vary", "Accept-Encoding");
+	if (takes_gzip)
+		MHD_add_response_header(response, "Content-Encoding", "gzip");
+	if (file == files)
+		MHD_add_response_header(response, "Content-Security-Policy", PAGE_POLICY);
+	else
+		MHD_add_response_header(response, "Cache-Control", FOR_EVER);
+	respond(x, MHD_HTTP_OK, file->type, response);
+	return true;
 }
