@@ -73,6 +73,7 @@ bench-web:
 	@packaging/deps.sh install clients
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_web.py
+	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_console.py
 
 BENCHES += bench-keep
 .PHONY: bench-keep

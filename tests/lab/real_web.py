@@ -39,11 +39,11 @@ console.log(data?.node?.toUpperCase(), data?.memory_mib.toFixed(), error?.code);
 
 
 def test_debian13(build, tmp_path):
-    """All of test_web.py, with a domus-webd that is built and runs there."""
+    """All of test_web.py and test_console.py, with a domus-webd that is built and runs there."""
     root = debroot.builder(build, "trixie")
     debroot.inside(root, "make -s BUILD=/var/tmp/domus /var/tmp/domus/bin/domus-webd /var/tmp/domus/bin/domus-https", debroot.TOP)
     debroot.run("env", f"LAB_WEBD_ROOT={root}", sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--tb=short", "--show-capture=no",
-                f"--basetemp={tmp_path}", test_web.__file__)
+                f"--basetemp={tmp_path}", test_web.__file__, Path(__file__).with_name("test_console.py"))
 
 
 def test_opentofu(web, tmp_path):

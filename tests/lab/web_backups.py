@@ -8,6 +8,7 @@ import subprocess
 from pathlib import Path
 from urllib.parse import quote
 
+from consolekit import allow_backup_files
 from labkit import wait_for
 from webkit import PREFIX
 
@@ -55,7 +56,7 @@ class TestBackupFiles:
             assert "apt-get install guestfish" in api(f"GET {backup}/files?path=/", status=422)["detail"]
         finally:
             n1.exec("umount", "/usr/bin/guestfish")
-        shutil.copytree("/var/lib/dpkg", n1.folder / "lib/dpkg", ignore=shutil.ignore_patterns("*.md5sums", "*.symbols"))
+        allow_backup_files(web)
 
         first = api.begin("GET", f"{PREFIX}{backup}/files?{PATH}=/")
         first.sock.settimeout(330)

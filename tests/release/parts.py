@@ -20,6 +20,7 @@ from typing import NamedTuple
 PARTS = {
     "demo": ["demo"],
     "web": ["check-web"],
+    "console": ["check-console"],
     "fresh-seeds": ["fresh-seeds"],
     "fuzz": ["fuzz", "FUZZ_SECONDS=300"],
     "crash-points": ["crash-points"],
