@@ -5,7 +5,9 @@ import { request, type Cluster, type Guest, type Host, type Schemas, type Task }
 import { useQuery, type Answer, type Pace } from "./store";
 
 export const COSTLY: Pace = { gapMs: 2000, everyMs: 60_000 };
-const MEASURED: Pace = { gapMs: 3000, everyMs: 5000 };
+const MEASURED_MS = 5000;
+/** A measurement visits every running guest, so many are measured less often. */
+const MEASURED_MS_PER_GUEST = 30;
 
 export const useCluster = (): Answer<Cluster> => useQuery(request("status"));
 export const useHosts = (): Host[] => useCluster().data?.nodes ?? [];
@@ -16,7 +18,8 @@ export type Usages = Map<string, Schemas["Usage"] | null | undefined>;
 
 /** Apart from the status, since it waits for every host. */
 export function useUsage(list: "guest_list" | "node_list"): Usages {
-  const { data } = useQuery(request(list, list === "guest_list" ? { usage: true, desired: "running" } : { usage: true }), MEASURED);
+  const everyMs = Math.max(MEASURED_MS, MEASURED_MS_PER_GUEST * useHosts().reduce((sum, host) => sum + host.guests, 0));
+  const { data } = useQuery(request(list, list === "guest_list" ? { usage: true, desired: "running" } : { usage: true }), { gapMs: everyMs, everyMs });
   return useMemo(() => new Map(data?.map((one) => [one.name, one.usage])), [data]);
 }
 
