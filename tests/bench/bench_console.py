@@ -74,6 +74,7 @@ def measure(lab, figures, prefix, fill, nodes, **wishes):
 def main():
     lab, figures = Lab("bench-console"), Figures()
     measure(lab, figures, "web", fill_site, 3, **consolekit.WISHES)
+    os.environ["LAB_RESTING_TOKEN"] = "1"       # 16 nodes share this machine
     measure(Lab("bench-console"), figures, "large", fill_large, 16, web=True, token=10000, xen=[f"n{number}" for number in range(1, 17)])
     table(("", "median", "min", "max", "runs", "aim"), figures.rows(TITLES))
 

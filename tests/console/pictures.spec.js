@@ -6,9 +6,11 @@ const { eachScene } = require("./scenes");
 const pathOf = (name) => `${process.env.BUILD}/pictures/${name}.png`;
 
 test("README", async ({ page }) => {
-  await page.setViewportSize({ width: 1280, height: 660 });
+  await page.setViewportSize({ width: 1280, height: 720 });
   await expect(region(page, "n1").getByRole("listitem").first()).toContainText("%");
   await expect(region(page, "n1")).toContainText("survives");
+  // The first measurement has the start of the browser in it.
+  for (let round = 0; round < 2; round++) await page.waitForResponse(/nodes\?usage/);
   await page.screenshot({ path: pathOf("README") });
 });
 
