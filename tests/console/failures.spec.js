@@ -6,6 +6,7 @@ test("a lost majority and a lost connection", async ({ page }) => {
   const outage = page.locator(".outage");
   await domus("disarm");
   await expect(page.locator(".headline")).toContainText("has disarmed the cluster");
+  await expect(page.getByText("survives its loss")).toHaveCount(0);
   await lab("cut", "n1", "n2");
   await lab("cut", "n1", "n3");
   await expect(outage).toContainText("n1 has no contact with the cluster's majority");
@@ -30,7 +31,7 @@ test("a lost majority and a lost connection", async ({ page }) => {
 test("a host's crash, live and as a story", async ({ page }) => {
   await expect(region(page, "n3")).toContainText("db1");
   await lab("crash", "n3");
-  await expect(page.locator(".headline")).toContainText("n3 is off");
+  await expect(page.locator(".headline")).toContainText("n3 is fenced");
   await expect(region(page, "n3")).toContainText("No guests");
   await expect(region(page, "n1")).toContainText("If it fails, the cluster loses its majority");
   await page.screenshot({ path: `${process.env.BUILD}/pictures/crash.png` });

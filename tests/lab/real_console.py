@@ -6,14 +6,16 @@ import os
 import shutil
 import subprocess
 
+import pytest
+
 import consolekit
 import echoguest
+import guardkit
 import installkit
 import test_console
 import updatekit
-from clusterkit import Cluster
 from labcore import SOURCE
-from labkit import guest_address, wait_for
+from labkit import Lab, guest_address, wait_for
 from shellkit import Shell
 from slow_hung import START_AGENT, pack_agent
 
@@ -61,11 +63,19 @@ def test_admin(site, cluster):
     consolekit.playwright(site, "admin")
 
 
-def test_xen(make_lab):
-    cluster = Cluster(make_lab(2, web=True, xen=["n1", "n2"]))
-    cluster.form()
-    wait_for(lambda: cluster.node_state("n1")["offers"], 60, "n1 offers nothing", 0.1)
+@pytest.fixture
+def guarded():
+    lab = Lab(f"console-{os.getpid()}")
+    try:
+        yield guardkit.guarded(lab, web=True, xen=["n1", "n2", "n3"], token=1000)
+    finally:
+        lab.down()
+
+
+def test_xen_with_the_guard(guarded):
+    cluster = guarded
+    wait_for(lambda: cluster.node_state("n2")["offers"], 60, "n2 offers nothing", 0.1)
     cluster.ask("volume", "create", "pv", "1M")
     spec = {"name": "pv", "hypervisor": "xen", "type": "pv", "memory_mib": 32, "disks": [{"volume": "pv"}]}
-    cluster.ask("guest", "create", "-", "--on", "n1", stdin=json.dumps(spec))
+    cluster.ask("guest", "create", "-", "--on", "n2", stdin=json.dumps(spec))
     consolekit.playwright(consolekit.switch_on(cluster), "xen")

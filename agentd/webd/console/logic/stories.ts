@@ -45,14 +45,19 @@ class Teller {
   private readonly ofGuest = new Map<string, Story>();
 
   private begin(event: ClusterEvent, what: string): Story {
-    const story: Story = { first: event, title: `${event.subject} ${what}`, steps: [], guests: new Map() };
+    const story: Story = {
+      first: event,
+      title: `${event.subject} ${what}${event.count ? ` (the last of ${event.count} times)` : ""}`,
+      steps: [],
+      guests: new Map(),
+    };
     this.stories.unshift(story);
     return story;
   }
 
   takeOfHost(event: ClusterEvent): void {
     const failure = HOST_FAILURES[event.kind];
-    if (failure && !this.ofHost.has(event.subject)) this.ofHost.set(event.subject, this.begin(event, failure));
+    if (failure && this.ofHost.get(event.subject)?.first.kind !== "node.lost") this.ofHost.set(event.subject, this.begin(event, failure));
     const label = HOST_STEPS[event.kind] ?? HOST_STATES[event.state ?? ""];
     if (label) this.ofHost.get(event.subject)?.steps.push({ label, event });
     if (label === "back") this.ofHost.delete(event.subject);

@@ -24,7 +24,7 @@ export function Overlay(): JSX.Element {
   return <Fragment key={shown?.key}>{shown?.content}</Fragment>;
 }
 
-/** A click beside a dialog does not close it, since that would lose what was typed. */
+/** A click beside a dialog does not close it, since that would lose what was typed. The Enter that opened it, if held, confirms nothing. */
 export function Modal(props: { label: string; kind: "dialog" | "menu" | "palette"; style?: CSSProperties; children: ReactNode }): JSX.Element {
   const ref = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => {
@@ -39,6 +39,7 @@ export function Modal(props: { label: string; kind: "dialog" | "menu" | "palette
       className={props.kind}
       style={props.style}
       aria-label={props.label}
+      onKeyDown={(event) => event.repeat && event.key === "Enter" && event.preventDefault()}
       onCancel={(event) => {
         if (event.target !== ref.current) return;
         event.preventDefault();

@@ -55,9 +55,9 @@ function List({ cluster }: { cluster: Cluster }): JSX.Element {
 
 export function Hosts(): JSX.Element {
   const cluster = useCluster();
-  const guard = useQuery(request("guard_status")).data;
+  const guard = useQuery(request("guard_status"));
   const last = useQuery(request("update_show"));
-  const more = [guard && switchGuard(guard.on), cluster.data?.disarmed ? arm : disarm];
+  const more = guard.data && cluster.data ? [switchGuard(guard.data.on), cluster.data.disarmed ? arm : disarm] : [];
   return (
     <Page
       title="Hosts"

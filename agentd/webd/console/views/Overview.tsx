@@ -81,8 +81,8 @@ function Recent(): JSX.Element {
 
 function Hosts({ cluster, search }: { cluster: Cluster; search: string }): JSX.Element {
   const { data: capacity, error } = useQuery(request("capacity"), COSTLY);
-  const board = useBoard(capacity);
   const isOld = !!useCell(connection).oldSinceUs;
+  const board = useBoard(isOld || cluster.disarmed ? undefined : capacity);
   const unknown: Concern = { kind: "warning", text: "The cluster's present state is not known here." };
   const [first = calmOf(cluster), ...others] = isOld ? [unknown] : concernsOf(cluster, capacity);
   const guests = cluster.guests.filter((guest) => matches(search, guest.name)).sort((a, b) => compare(a.name, b.name));

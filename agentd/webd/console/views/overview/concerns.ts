@@ -27,7 +27,7 @@ function ofHost({ name, state }: Host): Concern[] {
     lost: { kind: "bad", text: `${name} is lost. Its guests restart as soon as it is proven off.`, help: page },
     fenced: {
       kind: "warning",
-      text: `${name} is off, and its guests have left it. It waits for someone to power it on.`,
+      text: `${name} is fenced, and its guests have left it. Check its power and its network.`,
       help: action("What happened?", "events", "/timeline"),
     },
     away: { kind: "warning", text: `The agent of ${name} is not running.`, help: page },
