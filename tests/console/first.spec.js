@@ -26,7 +26,8 @@ test("an empty cluster leads to its first guest", async ({ page }) => {
   await expect(dialog(page)).toContainText("--password-file=password.txt");
   await submit(page, "Create");
   await expect(page.locator(".about")).toContainText("running");
-  await notice(page, "New guest").getByRole("link").click();
+  await visit(page, "/tasks");
+  await link(page, "install first").click();
   await expect(page.getByRole("log")).toContainText("first");
   await visit(page, "/");
   await expect(page.locator(".headline")).toContainText("first has no recent backup");

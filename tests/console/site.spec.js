@@ -4,6 +4,7 @@ const {
   test,
   expect,
   domus,
+  lab,
   logIn,
   button,
   choose,
@@ -70,7 +71,22 @@ test("a drain asks again when its plan has changed", async ({ page }) => {
   await runCommand(page);
   await expect(region(page, "n3")).toContainText("online");
   await domus("guest destroy wiki");
-  await domus("guest migrate db1 n3");
+  await expect(page.locator(".moving")).toHaveCount(0);
+  await choose(page, "db1", "Migrate");
+  await dialog(page).getByRole("radio", { name: /^n3/ }).check();
+  await dialog(page).getByLabel("Also move disks").check();
+  await submit(page, "Migrate");
+  await isOn(page, "db1", "n3");
+});
+
+test("the overview promises no restart that would not happen", async ({ page }) => {
+  await lab("exec", "n1", "sh", "-c", "printf 'reserve capacity for 1 rack failure\\nforbid db1 on node n1 n2\\n' | domus policy apply - --force");
+  await domus("guest manage mail nobody");
+  await expect(region(page, "n3")).toContainText("If it fails, db1 would stay down");
+  await link(page, "If it fails, mail would stay down").click();
+  await expect(page.locator(".headline")).toContainText("mail");
+  await domus("guest manage mail domus");
+  await domus("policy rollback");
 });
 
 test("what if, and the rule editor", async ({ page }) => {

@@ -81,6 +81,9 @@ test("a guest's own texts stay text, and its restart is told up to ready", async
   await expect(page.locator(".story").first()).toContainText("ready ran again");
   await expect(() => lab("exec", "switch", "curl", "-sfm3", "--noproxy", "*", process.env.READY_URL)).toPass();
   await expect(page.locator(".story").first().locator("li > .state")).toHaveText(["crashed", "restarted", "ready"]);
+  await domus("guest set talker on_crash=stop");
+  await lab("exec", "n1", "kill", "-9", String((await domus("guest show talker")).domain.pid));
+  await expect(page.locator(".story").first()).toContainText("talker stayed stopped");
 });
 
 test("single files of a backup", async ({ page }) => {

@@ -10,6 +10,7 @@ import { Check, Choices, NameInput, Select, type Option, type Values } from "../
 import { Form, type Planner } from "../ui/Form";
 import { Sentence } from "../ui/parts";
 import { RepositorySelect, WithAnswer } from "./choices";
+import { canStart } from "./move";
 
 type Backup = Schemas["Backup"];
 
@@ -49,7 +50,7 @@ const restorePlanner: Planner<Schemas["RestorePlan"]> = {
 
 /** Without a `guest`, none has this name now. */
 function Restore({ name, backup, guest }: { name: string; backup: Backup; guest?: Guest }): JSX.Element {
-  const isBusy = !!guest && guest.state !== "stopped";
+  const isBusy = !!guest && !canStart(guest) && guest.state !== "held";
   const disks = (backup.disks ?? []).map((disk): Option => [plain(disk.name), `Only ${plain(disk.name)} (${plain(disk.volume)})`]);
   const what = `${name} goes back to ${backupTime(backup)}, without what it has written since.`;
   const requestOf = (values: Values) =>
@@ -98,6 +99,13 @@ export const restore = (name: string, backup: Backup): Action =>
 function Delete({ name, backup, all }: { name: string; backup: Backup; all: Backup[] }): JSX.Element {
   const place = { in: backup.repository ?? undefined };
   const chainOf = (some: Backup[]): Backup[] => some.filter((one) => one.directory === backup.directory && [one.id, one.full].includes(backup.id));
+  const full = all.find((one) => one.directory === backup.directory && one.id === backup.full && one.id !== backup.id);
+  if (full)
+    return (
+      <Form title={`Delete a backup of ${name}`} verb="Delete" requests={[]}>
+        <p>It is incremental, and is deleted only with its full backup of {backupTime(full)}.</p>
+      </Form>
+    );
   const chain = chainOf(all);
   const isLast = !all.some((one) => one.owner === backup.owner && !one.problem && !chain.includes(one));
   const what = [

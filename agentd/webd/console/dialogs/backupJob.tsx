@@ -73,7 +73,12 @@ function JobForm({ job }: { job?: Job }): JSX.Element {
           <NumberInput key={key} label={KEPT[key]} name={key} defaultValue={job?.[key] ?? (key === "daily" ? 7 : 0)} />
         ))}
       </fieldset>
-      <Check name="enabled" label="Enabled" defaultChecked={!job?.disabled} />
+      <Check
+        name="enabled"
+        label="Enabled"
+        hint={job?.disabled && "It then runs at once, and deletes the backups beyond its counts."}
+        defaultChecked={!job?.disabled}
+      />
       <More>
         <Row>
           <NumberInput label="Repeat every (min)" name="every_min" defaultValue={job?.every_min || ""} />
@@ -99,7 +104,7 @@ export function jobActions(job: Job): Actions {
       "Run now",
       "backup_job_run",
       <Form title={`Run the job ${name}`} verb="Run" requests={request("backup_job_run", { name })}>
-        <p>It backs up {guests}.</p>
+        <p>It backs up {guests}, and then deletes the backups beyond its counts.</p>
       </Form>,
     ),
     action("Edit", "backup_job_set", <JobForm job={job} />),

@@ -98,10 +98,12 @@ function leave(name: string, to: string): void {
 function Delete({ guest }: { guest: GuestDetails }): JSX.Element {
   const { name, revision } = guest;
   const volumes = listed(guest.volumes.filter((volume) => !volume.readonly).map(volumeName), 16);
+  const memories = (guest.memories ?? []).filter((one) => one.snapshot).map((one) => `the memory of the snapshot ${one.snapshot}`);
+  const always = listed(["its definition", ...(guest.saved ? ["its saved memory"] : []), ...memories], 16);
   const lost = (values: Values): string =>
     values.flag("disks")
-      ? `The definition is lost, and all data and snapshots of ${volumes}, unless another guest uses them. Backups stay.`
-      : "The definition is lost. Volumes and backups stay.";
+      ? `This is lost: ${always}; all data and snapshots of ${volumes}, unless shared; any cloud-init seed, UEFI and TPM state. Backups stay.`
+      : `This is lost: ${always}. Its disks and backups stay.`;
   return (
     <Form
       title={`Delete ${name}`}

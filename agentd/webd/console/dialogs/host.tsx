@@ -10,6 +10,7 @@ import { open } from "../ui/Modal";
 import { AsRoot, Callout } from "../ui/parts";
 import { clusterPlanner } from "../ui/PlanView";
 import { Table } from "../ui/Table";
+import { WithDisks } from "./move";
 
 export function UpdateView({ update }: { update: Schemas["Update"] }): JSX.Element {
   const stepsOf = (host: Schemas["Update"]["hosts"][0]): string =>
@@ -92,7 +93,7 @@ function drain(node: string): Action {
       requests={(values) => request("node_drain", { node }, { with_disks: values.flag("disks") })}
     >
       <p>Its guests migrate away, and it takes none until you end its maintenance.</p>
-      <Check name="disks" label="Also move disks that are on its local storage" />
+      <WithDisks />
     </Form>,
   );
 }

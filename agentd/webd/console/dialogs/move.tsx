@@ -5,12 +5,12 @@ import { useFetched } from "../state/fetched";
 import { useQuery } from "../state/store";
 import { Check, Choices, type Values } from "../ui/fields";
 import { Form } from "../ui/Form";
-import { Loaded } from "../ui/parts";
+import { Loaded, Sentence } from "../ui/parts";
 import { clusterPlanner } from "../ui/PlanView";
 
 export type Candidate = NonNullable<Schemas["Why"]["candidates"]>[0];
 
-export const canMigrate = (guest: Guest): boolean => ["running", "paused"].includes(guest.state) && !guest.cannot?.migrate;
+export const canMigrate = (guest: Guest): boolean => guest.state === "running" && !guest.cannot?.migrate;
 export const canStart = (guest: Guest): boolean => guest.state === "stopped" && guest.desired === "stopped";
 
 export function bestOf(candidates: Candidate[], guest: Guest): string | undefined {
@@ -27,7 +27,7 @@ export function Rating({ of, best }: { of: Candidate; best?: string }): JSX.Elem
     );
   return (
     <>
-      {of.out ? "Not possible" : `${of.node === best ? "Best fit, cost" : "Cost"} ${of.cost}`}: {of.why}
+      {of.out ? "Not possible" : `${of.node === best ? "Best fit, cost" : "Cost"} ${of.cost}`}: <Sentence text={of.why} />
     </>
   );
 }
@@ -57,6 +57,10 @@ function Hosts({ guest, candidates, to }: { guest: Guest; candidates: Candidate[
   );
 }
 
+export function WithDisks(): JSX.Element {
+  return <Check name="disks" label="Also move disks that are on local storage" hint="They are copied, and then removed here. There is no plan for that." />;
+}
+
 export function Move({ guest, to }: { guest: Guest; to?: string }): JSX.Element {
   const { name } = guest;
   const why = useFetched(request("why", { name }));
@@ -69,7 +73,7 @@ export function Move({ guest, to }: { guest: Guest; to?: string }): JSX.Element 
   return (
     <Form title={title} verb={verb} planner={clusterPlanner} requests={(values) => (values.flag("host") ? requestOf(values) : [])}>
       <Loaded answer={why}>{({ candidates = [] }) => <Hosts guest={guest} candidates={candidates} to={to} />}</Loaded>
-      {guest.node && !guest.cannot?.migrate_disks && <Check name="disks" label="Also move disks that are on this host's local storage" />}
+      {guest.node && !guest.cannot?.migrate_disks && <WithDisks />}
     </Form>
   );
 }

@@ -82,7 +82,7 @@ class Teller {
     }
     const label = GUEST_ENDS[kind] ?? GUEST_STEPS[kind] ?? (kind.startsWith("guest.waiting") ? "waiting" : story.first === event && "lost");
     if (label) story.steps.push({ label, event });
-    story.guests.set(subject, kind in GUEST_ENDS ? event : undefined);
+    story.guests.set(subject, kind in GUEST_ENDS || (event.state === "stopped" && ["guest.crashed", "guest.released"].includes(kind)) ? event : undefined);
     this.ofGuest.set(subject, story);
   }
 }

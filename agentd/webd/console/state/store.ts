@@ -61,7 +61,7 @@ class Entry extends Cell<Answer<unknown>> {
   schedule(): void {
     const waitMs = this.isOld ? Math.max(this.pace.gapMs ?? BURST_GAP_MS, Math.min(this.tookMs, 1000)) : (this.pace.everyMs ?? IDLE_MS);
     clearTimeout(this.timer);
-    if (!this.listeners.size || this.running || (this.kinds && !this.isOld)) return;
+    if (!this.listeners.size || this.running || (this.kinds && !this.isOld && !this.value.error)) return;
     this.timer = setTimeout(() => void this.fetch(), Math.max(0, this.endedAt + waitMs - performance.now()));
   }
 

@@ -25,7 +25,7 @@ const rate = (value: number): string => `${bytes(value)}/s`;
 
 const loadOf = (cpus: number): Subject[] => [
   { title: "CPU", lines: { cpu_us_per_s: "used", cpu_wait_us_per_s: "waiting" }, text: (us) => percent(us / 1e6 / cpus), least: cpus * 1e6 },
-  { title: "Memory", lines: { resident_bytes: "taken of the host" }, text: bytes, least: 1 << 26 },
+  { title: "Memory", lines: { resident_bytes: "used on the host" }, text: bytes, least: 1 << 26 },
   { title: "Disk", lines: { disk_read_bytes_per_s: "read", disk_written_bytes_per_s: "written" }, text: rate, least: 1 << 16 },
   { title: "Network", lines: { net_received_bytes_per_s: "in", net_sent_bytes_per_s: "out" }, text: rate, least: 1 << 13 },
 ];

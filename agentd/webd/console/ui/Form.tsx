@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The dialog of every change: fields, the plan, what is lost, the equivalent command, and one button.
-import { useEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
+import { useLayoutEffect, useRef, useState, type FormEvent, type ReactNode } from "react";
 import { asProblem, send } from "../api/client";
 import { commandOf } from "../api/command";
 import { planOf, type Request } from "../api/routes";
@@ -49,7 +49,7 @@ function useValues() {
   function reread(): void {
     if (form.current) setText(JSON.stringify([Object.fromEntries(new FormData(form.current)), !form.current.querySelector(":invalid")]));
   }
-  useEffect(reread);
+  useLayoutEffect(reread);
   const [all, isValid] = JSON.parse(text) as [Record<string, string>, boolean];
   return { form, reread, values: new Values(all), isValid };
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A plan of the cluster: who moves or restarts where and when, and who stays down.
-import type { Plan } from "../api/routes";
+import { planOf, type Plan } from "../api/routes";
 import { count } from "../logic/text";
 import { duration } from "../logic/time";
 import type { Planner } from "./Form";
@@ -84,6 +84,7 @@ export function PlanView({ plan }: { plan: Plan }): JSX.Element {
 }
 
 export const clusterPlanner: Planner<Plan> = {
+  request: (one) => (one.body?.with_disks ? undefined : planOf(one)),
   show: (plan) => <PlanView plan={plan} />,
   essence: (plan) => plan.guests.map(({ name, before, after, state }) => [name, before, after, state]),
   predictedMs: (plan) => plan.ends_ms,

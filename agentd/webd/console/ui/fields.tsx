@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A form's fields. The browser holds their values, and the form reads them after each change.
-import { createContext, useContext, useEffect, useId, type InputHTMLAttributes, type ReactNode, type SelectHTMLAttributes } from "react";
+import { createContext, useContext, useLayoutEffect, useId, type InputHTMLAttributes, type ReactNode, type SelectHTMLAttributes } from "react";
 
 /** An empty field is undefined, and so is left out of a request. */
 export class Values {
@@ -24,7 +24,7 @@ export const Reread = createContext<() => void>(() => undefined);
 /** A value may also change when a field appears, or when its options arrive. */
 function useReread(): void {
   const reread = useContext(Reread);
-  useEffect(() => reread());
+  useLayoutEffect(() => reread());
 }
 
 interface Labelled {

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // The small components that all views are made of.
 import { useEffect, useId, useState, type ReactNode } from "react";
+import { useCell } from "../state/cell";
 import { may } from "../state/session";
 import type { Answer } from "../state/store";
+import { connection } from "../state/stream";
 import { Icon, type IconName } from "./Icon";
 
 const STATES: Partial<Record<IconName, string[]>> = {
@@ -103,7 +105,15 @@ export function Loading(): JSX.Element {
 }
 
 export function Loaded<T>({ answer, children }: { answer: Answer<T>; children: (data: T) => ReactNode }): JSX.Element {
-  if (answer.data !== undefined) return <>{children(answer.data)}</>;
+  const isLive = useCell(connection).state === "live";
+  const old = isLive && answer.error && <Callout kind="warning">{`This is not up to date. ${answer.error.message}`}</Callout>;
+  if (answer.data !== undefined)
+    return (
+      <>
+        {old}
+        {children(answer.data)}
+      </>
+    );
   return answer.error ? <Callout kind="bad">{answer.error.message}</Callout> : <Loading />;
 }
 

@@ -49,7 +49,7 @@ function Jobs({ jobs }: { jobs: Job[] }): JSX.Element {
         { title: "Covers", minor: true, cell: (job) => count(job.covers.length, "guest") },
         { title: "Repository", minor: true, cell: (job) => job.repository },
         { title: "Keeps", minor: true, cell: kept },
-        { title: "Next run", cell: (job) => (job.disabled ? <State is="disabled" /> : minute(job.next_us)) },
+        { title: "Next run", kind: "number", cell: (job) => (job.disabled ? <State is="disabled" /> : minute(job.next_us)) },
         menuColumn((job) => job.name, jobActions),
       ]}
     />

@@ -111,7 +111,7 @@ function Sections({ host }: { host: Node }): JSX.Element {
   const columns = guestColumns(useUsage("guest_list")).filter((column) => column.title !== "Host");
   return (
     <Together answers={[guests, fences, events]}>
-      {host.state === "lost" && <Callout kind="bad">Its guests restart when a fence device, the guard or a person has proven it off.</Callout>}
+      {host.state === "lost" && <Callout kind="bad">Its guests cannot restart until a fence device, the guard or a person has proven it off.</Callout>}
       <Section title="Details">
         <Facts
           rows={{

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The first view: one sentence, and the hosts with their guests.
 import { useEffect, useState } from "react";
-import { request, type Cluster, type Guest, type Schemas } from "../api/routes";
+import { request, type Cluster, type Guest } from "../api/routes";
 import { newGuest } from "../dialogs/newGuest";
 import { isUp } from "../logic/guest";
 import { compare, count, matches } from "../logic/text";
@@ -18,6 +18,7 @@ import { Icon } from "../ui/Icon";
 import { AsRoot, Empty, Loaded, Page, Search, Section, Sentence } from "../ui/parts";
 import { concernsOf, type Concern } from "./overview/concerns";
 import { GuestList, HostCard, type Board } from "./overview/HostCard";
+import { outlooksOf, type Outlooks } from "./overview/outlook";
 
 function Line({ concern, main }: { concern: Concern; main?: boolean }): JSX.Element {
   return (
@@ -57,7 +58,7 @@ export function FirstGuest(): JSX.Element {
 }
 
 /** A drag also ends when its guest's row has gone meanwhile, which the browser tells nobody. */
-function useBoard(capacity?: Schemas["Capacity"]): Board {
+function useBoard(outlooks: Outlooks): Board {
   const [grabbed, setGrabbed] = useState<{ name: string; round: number }>();
   const [dragged, drag] = useState<Guest>();
   const candidates = useFetched(grabbed && request("why", { name: grabbed.name }), grabbed).data?.candidates;
@@ -68,7 +69,7 @@ function useBoard(capacity?: Schemas["Capacity"]): Board {
     return () => listening.abort();
   }, []);
   const grab = ({ name }: Guest): void => setGrabbed({ name, round: Date.now() });
-  return { usage: useUsage("guest_list"), hostUsage: useUsage("node_list"), capacity, dragged, candidates, grab, drag };
+  return { usage: useUsage("guest_list"), hostUsage: useUsage("node_list"), outlooks, dragged, candidates, grab, drag };
 }
 
 function Recent(): JSX.Element {
@@ -80,11 +81,11 @@ function Recent(): JSX.Element {
 }
 
 function Hosts({ cluster, search }: { cluster: Cluster; search: string }): JSX.Element {
-  const { data: capacity, error } = useQuery(request("capacity"), COSTLY);
+  const { data: capacity, error } = useQuery(request("capacity", { fact: "node", losses: 1 }), COSTLY);
   const isOld = !!useCell(connection).oldSinceUs;
-  const board = useBoard(isOld || cluster.disarmed ? undefined : capacity);
+  const board = useBoard(outlooksOf(cluster, isOld || error ? undefined : capacity));
   const unknown: Concern = { kind: "warning", text: "The cluster's present state is not known here." };
-  const [first = calmOf(cluster), ...others] = isOld ? [unknown] : concernsOf(cluster, capacity);
+  const [first = calmOf(cluster), ...others] = isOld ? [unknown] : concernsOf(cluster, board.outlooks, error);
   const guests = cluster.guests.filter((guest) => matches(search, guest.name)).sort((a, b) => compare(a.name, b.name));
   const idle = guests.filter((guest) => !guest.node);
   return (

@@ -27,7 +27,7 @@ function Failures({ events }: { events: ClusterEvent[] }): JSX.Element {
       )}
       {!stories.length && (
         <p>
-          <State is="ok">No host and no guest has failed in this time.</State>
+          <State is="ok">No host was lost and no guest crashed in this time.</State>
         </p>
       )}
     </Section>

@@ -5,7 +5,7 @@ import { compare, count, listed, plain } from "../logic/text";
 import { duration } from "../logic/time";
 import { COSTLY, useCluster } from "../state/cluster";
 import { useParam } from "../state/place";
-import { useQuery, useSteady } from "../state/store";
+import { useQuery, type Answer } from "../state/store";
 import { Icon, type IconName } from "../ui/Icon";
 import { Loaded, Page, Section } from "../ui/parts";
 import { PlanView } from "../ui/PlanView";
@@ -46,11 +46,13 @@ function fatesOn(host: string, cluster: Cluster, plan?: Plan): Fate[] {
   ];
 }
 
-function verdictOf(plan?: Plan): [IconName, string] {
-  if (!plan) return ["note", "Switch a host off to see what its failure would do."];
+function verdictOf({ data: plan, error }: Answer<Plan>): [IconName, string] {
+  if (!plan) return error ? ["warning", error.message] : ["busy", "Simulating…"];
+  const others = plan.guests.filter((guest) => !guest.after || !["running", "paused"].includes(guest.state)).map((guest) => guest.name);
   const down = plan.guests.filter((guest) => guest.left).map((guest) => guest.name);
   if (!plan.majority) return ["bad", `The cluster would lose its majority${down.length ? `, and ${listed(down)} would stay down` : ""}.`];
   if (down.length) return ["bad", `${listed(down)} would stay down.`];
+  if (others.length) return ["warning", `Domus would not restart ${listed(others)}.`];
   if (!plan.guests.length) return ["good", "No guest would be affected."];
   if (plan.ends_ms === null) return ["warning", "The guests would restart, but it is not known when. See the steps below."];
   return ["good", `${count(plan.guests.length, "guest")} would run again after about ${duration(plan.ends_ms)}.`];
@@ -84,11 +86,11 @@ function Simulation({ cluster }: { cluster: Cluster }): JSX.Element {
   const [list, setList] = useParam("off");
   const hosts = cluster.nodes.filter((host) => !["lost", "fenced"].includes(host.state));
   const off = hosts.map((host) => host.name).filter((name) => list.split(",").includes(name));
-  const answer = useSteady(useQuery(off.length > 0 && request("plan_fail", {}, { nodes: off.join(",") }), COSTLY));
-  const plan = off.length ? answer.data : undefined;
+  const answer = useQuery(off.length > 0 && request("plan_fail", {}, { nodes: off.join(",") }), COSTLY);
+  const plan = answer.data;
   const areOff = (names: string[]): boolean => names.every((name) => off.includes(name));
   const toggle = (names: string[]): void => setList([...off.filter((name) => !names.includes(name)), ...(areOff(names) ? [] : names)].join(","));
-  const [kind, verdict] = verdictOf(plan);
+  const [kind, verdict] = off.length ? verdictOf(answer) : (["note", "Switch a host off to see what its failure would do."] as const);
   const groups = groupsOf(hosts);
   return (
     <>

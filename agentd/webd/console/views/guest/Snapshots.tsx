@@ -2,6 +2,7 @@
 // A guest's snapshots.
 import { request, type GuestDetails } from "../../api/routes";
 import { volumeName } from "../../dialogs/choices";
+import { listed } from "../../logic/text";
 import { moment } from "../../logic/time";
 import { useQuery } from "../../state/store";
 import { action, Button, menuColumn, type Action, type Actions } from "../../ui/actions";
@@ -26,7 +27,18 @@ function take({ name, state }: GuestDetails): Action {
   );
 }
 
-function snapshotActions({ name, node }: GuestDetails, snapshot: string): Actions {
+function lostByRevert({ name, saved, volumes, snapshots }: GuestDetails, snapshot: string): string {
+  const held = snapshots?.find((one) => one.name === snapshot)?.volumes.map(volumeName) ?? [];
+  const later = volumes
+    .filter((volume) => !volume.readonly)
+    .map(volumeName)
+    .filter((volume) => !held.includes(volume));
+  const hardware = `Its hardware and settings go back too${later.length ? `, which can detach ${listed(later, 16)}` : ""}.`;
+  return `All that ${name} has written to its disks since this snapshot is lost${saved ? ", and its saved memory" : ""}. ${hardware}`;
+}
+
+function snapshotActions(guest: GuestDetails, snapshot: string): Actions {
+  const { name, node } = guest;
   return [
     action(
       "Revert",
@@ -36,7 +48,7 @@ function snapshotActions({ name, node }: GuestDetails, snapshot: string): Action
         verb="Revert"
         waits
         requests={node ? [] : request("snapshot_revert", { name, snapshot })}
-        loses={node ? undefined : { name, what: `All that ${name} has written to its disks since this snapshot is lost.` }}
+        loses={node ? undefined : { name, what: lostByRevert(guest, snapshot) }}
       >
         {node && <Callout>{`Shut ${name} down first.`}</Callout>}
       </Form>,

@@ -64,7 +64,7 @@ export function Why({ guest }: { guest: GuestDetails }): JSX.Element {
 export function GuestEvents({ guest }: { guest: GuestDetails }): JSX.Element {
   const answer = useQuery(request("events", { subject: guest.name, max: 200 }));
   return (
-    <Section title={`Events of all that was named ${guest.name}`}>
+    <Section title={`Events under the name ${guest.name}`}>
       <Loaded answer={answer}>{({ events }) => <EventTable events={events} />}</Loaded>
     </Section>
   );

@@ -13,7 +13,7 @@ import { Menu } from "../../ui/actions";
 import { Icon } from "../../ui/Icon";
 import { open } from "../../ui/Modal";
 import { Gauge, HostLink, iconOf, State } from "../../ui/parts";
-import { riskOf } from "./concerns";
+import type { Outlooks } from "./outlook";
 
 const SHOWN = 12;
 
@@ -21,7 +21,7 @@ const SHOWN = 12;
 export interface Board {
   usage: Usages;
   hostUsage: Usages;
-  capacity?: Schemas["Capacity"];
+  outlooks: Outlooks;
   dragged?: Guest;
   candidates?: Candidate[];
   /** `grab` comes before a drag, and begins to fetch its costs. */
@@ -101,7 +101,7 @@ export function HostGauges({ host, usage }: { host: Host; usage?: Schemas["Usage
   );
 }
 
-function Outlook({ host, board: { dragged, candidates, capacity } }: { host: Host; board: Board }): JSX.Element | null {
+function Outlook({ host, board: { dragged, candidates, outlooks } }: { host: Host; board: Board }): JSX.Element | null {
   const rating = candidates?.find((one) => one.node === host.name);
   if (dragged?.node === host.name) return <>{dragged.name} is here now</>;
   if (dragged && candidates && rating)
@@ -110,11 +110,11 @@ function Outlook({ host, board: { dragged, candidates, capacity } }: { host: Hos
         <Rating of={rating} best={bestOf(candidates, dragged)} />
       </State>
     );
-  if (dragged || !capacity || ["lost", "fenced"].includes(host.state)) return null;
-  const risk = riskOf(host, capacity);
+  const outlook = outlooks.get(host.name);
+  if (dragged || !outlook) return null;
   return (
     <a href={`/what-if?off=${host.name}`}>
-      <State is={risk ? "warning" : "ok"}>{risk ? `If it fails, ${risk}` : "The cluster survives its loss"}</State>
+      <State is={outlook.state}>{outlook.text}</State>
     </a>
   );
 }

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // What needs a person, the most urgent first, each with the action that helps.
-import type { Cluster, Guest, Host, Schemas } from "../../api/routes";
+import type { Cluster, Guest, Host } from "../../api/routes";
 import { activate, arm } from "../../dialogs/host";
 import { isDown, lacksBackup, lastBackupUs, stateOf } from "../../logic/guest";
 import { count, listed, signer } from "../../logic/text";
 import { action, type Action } from "../../ui/actions";
+import type { Outlooks } from "./outlook";
 
 export interface Concern {
   kind: "bad" | "warning" | "note" | "good";
@@ -14,17 +15,10 @@ export interface Concern {
 
 const namesOf = (some: { name: string }[]): string => listed(some.map((one) => one.name));
 
-/** What a host's failure would do; empty if all its guests would restart. */
-export function riskOf(host: Host, capacity: Schemas["Capacity"]): string {
-  const fatal = capacity.fatal.find((one) => one.without === host.name);
-  if (fatal) return fatal.missing === "majority" ? "the cluster loses its majority" : `${listed(fatal.down, 2)} would stay down`;
-  return capacity.unfenced.includes(host.name) && host.guests ? "its guests wait for a person" : "";
-}
-
 function ofHost({ name, state }: Host): Concern[] {
   const page = action(`Open ${name}`, "node_show", `/hosts/${name}`);
   const concerns: Record<string, Concern> = {
-    lost: { kind: "bad", text: `${name} is lost. Its guests restart as soon as it is proven off.`, help: page },
+    lost: { kind: "bad", text: `${name} is lost. Its guests cannot restart until it is proven off.`, help: page },
     fenced: {
       kind: "warning",
       text: `${name} is fenced, and its guests have left it. Check its power and its network.`,
@@ -46,8 +40,8 @@ function ofGuests(guests: Guest[]): Concern[] {
 /** A stopped guest that was never backed up, such as a template's source, is no concern. */
 const unprotected = (guests: Guest[]): Guest[] => guests.filter((guest) => lacksBackup(guest) && (guest.desired !== "stopped" || guest.backups?.overdue));
 
-export function concernsOf(cluster: Cluster, capacity?: Schemas["Capacity"]): Concern[] {
-  const risky = capacity && cluster.nodes.length > 1 ? cluster.nodes.filter((host) => riskOf(host, capacity)) : [];
+export function concernsOf(cluster: Cluster, outlooks: Outlooks, failure?: Error): Concern[] {
+  const risky = cluster.nodes.length > 1 ? cluster.nodes.filter((host) => outlooks.get(host.name)?.state === "warning") : [];
   const bare = unprotected(cluster.guests);
   const idle = cluster.guests.filter(lacksBackup).length - bare.length;
   const unscheduled = cluster.guests.filter((guest) => lastBackupUs(guest) && !bare.includes(guest) && cluster.without_backups?.includes(guest.name));
@@ -59,9 +53,10 @@ export function concernsOf(cluster: Cluster, capacity?: Schemas["Capacity"]): Co
     ...cluster.alarms.map((text): Concern => ({ kind: "warning", text, help: action("Show alarms", "alert_list", "/alerts") })),
     risky.length > 0 && {
       kind: "warning",
-      text: `Guests would stay down if ${risky.length > 1 ? "one of " : ""}${namesOf(risky)} failed now.`,
+      text: `The cluster would not recover by itself if ${risky.length > 1 ? "one of " : ""}${namesOf(risky)} failed now.`,
       help: action("See why", "plan_fail", `/what-if?off=${risky[0]?.name}`),
     },
+    !!failure && { kind: "warning", text: `It is not known which failures the cluster survives. ${failure.message}` },
     bare.length > 0 && {
       kind: "warning",
       text: `${namesOf(bare)} ${bare.length > 1 ? "have" : "has"} no recent backup${idle ? `; nor ${idle > 1 ? "have" : "has"} ${count(idle, "stopped guest")}` : ""}.`,
