@@ -493,6 +493,7 @@ struct pool_sight {
 	uint32_t node;
 	uint32_t site;			/* 0: the pool is not there */
 	bool lost;			/* of @site 0: the node has found the pool before; since level 9 */
+	bool was_shared;		/* another node has found @site too, and finds it no more; since level 9 */
 };
 
 struct pool {

@@ -23,8 +23,10 @@ bool sites_lost(const struct pool *p, uint32_t node);
 bool sites_reach(const struct model *m, const struct volume *v, uint32_t node);
 /* Whether @v would be out of the cluster's reach without @node. */
 bool sites_only_on(const struct model *m, const struct volume *v, uint32_t node);
-/* The name of the node on whose own disk @v lies, or NULL. */
+/* The name of the only node that reaches @v, or NULL. */
 const char *sites_only_holder(const struct model *m, const struct volume *v);
+/* The same, unless others have reached it before: nodes notice a lost share one after the other. */
+const char *sites_own_disk_holder(const struct model *m, const struct volume *v);
 /* A node that has found the site of @v; 0: none. */
 uint32_t sites_finder(const struct model *m, const struct volume *v);
 /* The first volume of @g that @node does not reach, or NULL. An owner has all of them open. */

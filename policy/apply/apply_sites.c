@@ -112,6 +112,14 @@ static void note_sight(struct model *m, const struct pool *p, const struct node 
 		event_add(m, p->name, NOTICE(POOL_FOUND, n->name));
 }
 
+static void note_shared(struct pool *p, uint32_t site)
+{
+	struct pool_sight *s;
+
+	vec_each(s, &p->sights)
+		s->was_shared |= s->site == site;
+}
+
 int apply_pool_seen(struct model *m, const struct command *c, struct err *ret_err)
 {
 	const struct node *n = model_node(m, c->node);
@@ -128,9 +136,11 @@ int apply_pool_seen(struct model *m, const struct command *c, struct err *ret_er
 	if (before && before->site == site)
 		return 0;
 	lost = before && !site && m->level >= 9;
+	if (before && before->site && m->level >= 9)
+		note_shared(p, before->site);
 	drop_outdated(m, p, n->id, site);
 	note_sight(m, p, n, site, !before);
-	vec_push(&p->sights, (struct pool_sight){ n->id, site, lost });
+	vec_push(&p->sights, (struct pool_sight){ n->id, site, lost, false });
 	while ((g = map_next(m->guests, &it)))
 		if (g->owner.node == n->id &&
 		    (g->state == GUEST_RUNNING || g->state == GUEST_PAUSED))

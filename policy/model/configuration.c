@@ -78,7 +78,7 @@ static void volume_json(const struct model *m, const struct volume *v, struct js
 			     SAY(v->pool, "@", v->name, "@", NUM(template_index(m, v)), ".qcow2"));
 	jsonw_kv_bool(j, "medium", v->medium);
 	jsonw_kv_str(j, "name", v->name);
-	jsonw_kv_str(j, "only_on", sites_only_holder(m, v));
+	jsonw_kv_str(j, "only_on", sites_own_disk_holder(m, v));
 	jsonw_kv_str(j, "pool", v->pool);
 	jsonw_kv_bool(j, "shared", v->shared != 0);
 	jsonw_kv_u64(j, "size", v->size);

@@ -425,6 +425,7 @@ static const struct field sight_rows[] = {
 	ROW(3, BOOL, pool_sight, lost, .since = 9),
 	ROW(1, U32, pool_sight, node, ALWAYS),
 	ROW(2, U32, pool_sight, site, ALWAYS),
+	ROW(4, BOOL, pool_sight, was_shared, .since = 9),
 };
 static const struct record_type sight_record = RECORD(pool_sight, sight_rows);
 

@@ -114,6 +114,15 @@ const char *sites_only_holder(const struct model *m, const struct volume *v)
 	return NULL;
 }
 
+const char *sites_own_disk_holder(const struct model *m, const struct volume *v)
+{
+	const char *holder = sites_only_holder(m, v);
+
+	if (holder && sites_sight(model_pool(m, v->pool), sites_finder(m, v))->was_shared)
+		return NULL;
+	return holder;
+}
+
 uint32_t sites_finder(const struct model *m, const struct volume *v)
 {
 	const struct pool *p = model_pool(m, v->pool);

@@ -199,6 +199,26 @@ static void test_old_volume(void **state)
 	arena_free(a);
 }
 
+/* The last node to notice that a share is gone does not have its volumes on an own disk. */
+static void test_lost_share_is_no_own_disk(void **state)
+{
+	struct arena *a = begin((uint32_t[]){ 11, 11, 11 });
+
+	(void)state;
+	a->m->level = 9;
+	sees(a, 1, 12);
+	sees(a, 2, 0);
+	assert_string_equal(sites_only_holder(a->m, disk(a)), "n3");
+	assert_null(sites_own_disk_holder(a->m, disk(a)));
+	arena_free(a);
+
+	a = begin((uint32_t[]){ 11, 12, 13 });
+	a->m->level = 9;
+	sees(a, 2, 0);
+	assert_string_equal(sites_own_disk_holder(a->m, disk(a)), "n1");
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -210,6 +230,7 @@ int main(void)
 		cmocka_unit_test(test_owner_loses_mount),
 		cmocka_unit_test(test_marked_anew),
 		cmocka_unit_test(test_old_volume),
+		cmocka_unit_test(test_lost_share_is_no_own_disk),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -174,7 +174,7 @@ static void fill_storage(struct model *m)
 	STRCPY(p->identity, "vg-uuid");
 	STRCPY(p->holders.secret, "hush");
 	EMPTY(p->sights);
-	vec_push(&p->sights, (struct pool_sight){ 1, 7, true });
+	vec_push(&p->sights, (struct pool_sight){ 1, 7, true, true });
 	STRCPY(v->pool, "p");
 	STRCPY(v->name, "disk");
 	v->state = VOLUME_FAILED;
