@@ -253,6 +253,8 @@ int cli_order(struct cli *cli, enum method method, json_t *params, const char *d
 
 /* Adds "force" to @params if --force was given, and only then: an older agent does not know it. Gives @params. */
 json_t *cli_forced(const struct cli *cli, json_t *params);
+/* Adds "mib_per_s" to @params if --bandwidth was given; a plain number is in MiB. 0, or the exit code. */
+int cli_add_bandwidth(struct cli *cli, json_t *params);
 
 bool cli_flag(const struct cli *cli, enum cli_option o);
 /*

@@ -441,9 +441,10 @@ These subcommands report which changes took effect at once and which wait for th
 *guest set* _GUEST_ _NAME_=_VALUE_... [*--later*] [*--force*]
 	Change settings, as in *memory=2G vcpus=4*. A name that is not a key is stored as a fact; see *KEYS AND FACTS* in *domus-guest*(5).
 
-*guest disk* add|remove|set _GUEST_ _SIZE_|_VOLUME_|_DISK_ [_KEY_=_VALUE_...] [*--format* raw|qcow2] [*--sparse*] [*--later*] [*--force*]
+*guest disk* add|remove|set|move _GUEST_ _SIZE_|_VOLUME_|_DISK_ [_KEY_=_VALUE_...|_POOL_] [*--bandwidth* _SIZE_] [*--format* raw|qcow2] [*--sparse*] [*--later*] [*--force*]
 	*add* attaches a volume, or creates one of a size such as 10G in the pool of the first disk (or in *pool=*). _DISK_ is a name such as disk1, or the volume.
 	*remove* keeps the volume. To grow a disk, use *volume resize*.
+	*move* is *volume move* for that disk; _DISK_ may also be uefi\_vars or tpm\_state.
 
 *guest nic* add|remove|set _GUEST_ _BRIDGE_|_NIC_ [_KEY_=_VALUE_...] [*--later*] [*--force*]
 	Add, remove or change a NIC. _NIC_ is a name such as net0, or the MAC address.
@@ -459,8 +460,9 @@ These subcommands report which changes took effect at once and which wait for th
 	Rename a stopped guest. Its uuid, addresses and volumes are kept. *--force* is required if a rule would treat the new name differently. It warns if a backup job no longer covers the guest.
 
 *guest clone* _GUEST_ _NEW_ [_KEY_=_VALUE_...] [*--thin*] [*--snapshot* _NAME_]
-	Clone a stopped guest. The clone has its own uuid, MAC addresses and cloud-init identity, and no facts. ISOs and shared volumes are not copied.
-	*--thin* creates a linked clone, which takes no time and no space; the original cannot start until its linked clones are deleted.
+	Clone a guest, or a snapshot of it. A running guest pauses for a moment at the end; its clone has all disks as of that moment, and boots as after a power cut. A Xen guest must be stopped.
+	The clone has its own uuid, MAC addresses and cloud-init identity, and no facts. ISOs and shared volumes are not copied.
+	*--thin* creates a linked clone of a stopped guest, which takes no time and no space; the original cannot start until its linked clones are deleted.
 
 *guest delete* _GUEST_... [*--disks*] [*--force*]
 	Same as *undefine*. *--disks* also deletes the volumes that only this guest writes to, their snapshots, and the guest's cloud-init seed. On a terminal, the command asks first.
@@ -470,7 +472,7 @@ These subcommands report which changes took effect at once and which wait for th
 See *domus-template*(7). _TEMPLATE_ without a version means the current version.
 
 *template create* _TEMPLATE_ _GUEST_ [*--note* _TEXT_] [*--snapshot* _NAME_]
-	Copy a stopped guest into a new template, or into the next version of an existing one.
+	Copy a guest, as *guest clone* does, into a new template, or into the next version of an existing one.
 
 *template define* _TEMPLATE_[@_VERSION_] _FILE_ [*--note* _TEXT_]
 	Create a version from a definition. The template takes over the volumes that the definition names, without copying them.
@@ -540,14 +542,14 @@ A volume is a guest's disk. _POOL_ defaults to *default*. *domus-storage*(7) has
 	Create an empty volume, by default raw and fully allocated; _SIZE_ is in bytes, or as in 512M or 10G. *--sparse* allocates space on demand (thin provisioning).
 	*--shared* allows several guests at once. They must use a cluster file system (GFS2, OCFS2): *any other file system destroys the data.*
 
-*volume resize* [_POOL_/]_NAME_ _SIZE_
-	Grow a volume; a running guest sees the new size at once. Grow its partitions and file systems inside the guest. Volumes cannot shrink.
+*volume resize* [_POOL_/]_NAME_ [+]_SIZE_
+	Grow a volume to _SIZE_, or with + by it; a running guest sees the new size at once. Grow its partitions and file systems inside the guest. Volumes cannot shrink.
 
 *volume rename* [_POOL_/]_NAME_ _NEW_
 	Rename a volume that no guest's definition refers to.
 
 *volume clone* [_POOL_/]_NAME_ [_POOL_/]_NEW_ [*--snapshot* _SNAPSHOT_] [*--thin*] [*--format* raw|qcow2]
-	Clone a volume whose guest is stopped, within its pool or to a pool of any kind.
+	Clone a volume whose guest is stopped, within its pool or to a pool of any kind. A snapshot is cloned within its pool, also while the guest runs.
 	*--thin* creates a linked clone, whose source cannot be written or deleted while the clone exists.
 
 *volume delete* [_POOL_/]_NAME_ [*--zero* | *--discard*] [*--no-wait*]
@@ -559,8 +561,12 @@ A volume is a guest's disk. _POOL_ defaults to *default*. *domus-storage*(7) has
 *volume forget* [_POOL_/]_NAME_
 	Unregister a volume, and keep its data. A linked clone stays intact only while its base is unchanged. Use this for NBD and iSCSI disks, which cannot be deleted.
 
+*volume move* [_POOL_/]_NAME_ _POOL_ [*--bandwidth* _SIZE_] [*--format* raw|qcow2] [*--force*]
+	Move a volume to another pool, also while its guest runs, and delete the old one. *--force* tries it although the pool has less free space than the volume's size.
+	Ctrl-C cancels the move; after a hang-up it goes on. See MOVING VOLUMES in *domus-storage*(7).
+
 *volume cancel* [_POOL_/]_NAME_
-	Cancel a clone, a snapshot, an import or an export.
+	Cancel a clone, a move, a snapshot, an import or an export.
 
 *snapshot create* _GUEST_|_POOL_/_VOLUME_ _NAME_
 	Create a crash-consistent snapshot of a volume, or of all volumes that only this guest writes to. A guest's snapshot includes its definition.
@@ -608,6 +614,9 @@ A pool is the storage that holds volumes. See *domus-storage*(7).
 *pool check* _POOL_
 	Compare the pool's contents on this node with the ledger. The exit status is 1 if anything is missing, is unknown to the ledger, or has a different size.
 	Volumes on another node's local storage are listed but not checked.
+
+*pool drain* _POOL_ _TARGET_ [*--bandwidth* _SIZE_] [*--force*]
+	Move each volume to the pool _TARGET_, and list those that stay, with the reason. The exit status is 1 if any stays. Run it again to continue.
 
 *pool delete* _POOL_
 	Remove a pool that has no volumes and that no guest uses. Its directory is kept.

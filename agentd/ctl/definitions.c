@@ -6,6 +6,7 @@
 #include "policy/cpu_flags.h"
 #include "policy/live.h"
 #include "policy/offer.h"
+#include "policy/text.h"
 
 #include <string.h>
 
@@ -70,6 +71,21 @@ struct guest_spec *definition_spec(const struct guest *definition)
 	if (definition && definition->spec)
 		spec_parse(definition->spec, strlen(definition->spec), &spec, NULL);
 	return spec;
+}
+
+bool definition_add_volume_param(const struct guest *definition, const char *volume,
+				 const char *value, conf_params *params)
+{
+	for (size_t i = 0; i < definition->volumes.n; i++) {
+		const struct guest_volume *v = &definition->volumes.v[i];
+
+		if (strcmp(SAY(v->pool, "/", v->name), volume) != 0)
+			continue;
+		STRCPY(vec_add(params)->key, NUM(i));
+		STRCPY(params->v[params->n - 1].value, value);
+		return true;
+	}
+	return false;
 }
 
 static const struct node *next_host(const struct model *m, struct map_iter *it)

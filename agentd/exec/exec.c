@@ -18,6 +18,8 @@ static void (*const steps[OP_KIND_MAX])(struct job *) = {
 	[OP_CHANGE] = step_change,
 	[OP_BACKUP] = step_backup,
 	[OP_SAVE] = step_save,
+	[OP_MIRROR] = step_mirror,
+	[OP_MIRROR_END] = step_mirror_end,
 	[OP_RESET] = step_reset,
 	[OP_PREPARE_IN] = step_prepare_in,
 	[OP_SEND] = step_send,
@@ -120,6 +122,12 @@ static void job_leave(struct job *j)
 	x->conf.events->moved(x->conf.ctx);
 }
 
+/* A mirror may hold its guest, and then has to end before that thaws. */
+static bool awaits_thaw(const struct job *j)
+{
+	return local_is_frozen(j->x, j->op.guest) && j->op.kind != OP_MIRROR && j->op.kind != OP_MIRROR_END;
+}
+
 void job_step(struct job *j)
 {
 	if (j->busy || j->done || j->dropped)
@@ -128,7 +136,7 @@ void job_step(struct job *j)
 		return;
 	if (j->op.guest[0] && !strcmp(j->op.guest, j->x->mending) && j->op.kind != OP_KILL)
 		return;
-	if ((backup_gives_way(j->x, j->op.guest) || local_is_frozen(j->x, j->op.guest)) && j->op.kind != OP_KILL)
+	if ((backup_gives_way(j->x, j->op.guest) || awaits_thaw(j)) && j->op.kind != OP_KILL)
 		return;
 	if (!unfence_holds(j))
 		steps[j->op.kind](j);

@@ -376,7 +376,7 @@ static void thaw(struct exec *x, const struct guest *g, struct local *l)
 	struct err err;
 
 	local_info(x, l, &info);
-	if (info.state != DOMAIN_FROZEN || (g->move.phase == MOVE_SENDING && info.note) || !exec_may_run(x))
+	if (info.state != DOMAIN_FROZEN || (g->move.phase == MOVE_SENDING && info.note) || mirror_holds(x, g) || !exec_may_run(x))
 		return;
 	if (driver(x)->cont(x->conf.driver.drv, l->domain, thawed, x, &err) == 0 && !info.rebooted)
 		exec_log(x, 5, "%s was frozen, and goes on", l->guest);

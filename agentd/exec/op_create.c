@@ -38,7 +38,7 @@ static bool read_spec(struct job *j, const struct guest *g)
 	return true;
 }
 
-static void mapped(void *job, const struct err *err, const char *path)
+void job_mapped(void *job, const struct err *err, const char *path)
 {
 	struct job *j = job;
 
@@ -57,7 +57,7 @@ bool job_map_next(struct job *j, enum access_mode mode)
 	if (!disk)
 		return false;
 	t = volumes_ticket(j->x, disk->pool, disk->volume, j->op.epoch, mode);
-	rc = storage_map(j->x->conf.storage, &t, mapped, j, &err);
+	rc = storage_map(j->x->conf.storage, &t, job_mapped, j, &err);
 	if (rc == -EBUSY)
 		job_wait(j);	/* whoever had it is just giving it back: another guest, or a copy that was given up */
 	else if (job_begin(j, rc, &err))

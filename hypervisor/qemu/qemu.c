@@ -55,6 +55,7 @@ void qemu_domain_free(struct domain *d)
 	env_cancel(&d->q->env, &d->look);
 	env_cancel(&d->q->env, &d->press);
 	env_cancel(&d->q->env, &d->copies.timer);
+	env_cancel(&d->q->env, &d->mirror.timer);
 	env_cancel(&d->q->env, &d->adopt_deadline);
 	loop_fd_remove(d->pid_watch);
 	if (d->pidfd >= 0)
@@ -404,6 +405,7 @@ static const struct driver_ops qemu_ops = {
 	.resize = qemu_resize,
 	.snapshot = qemu_snapshot,
 	.snapshot_stop = qemu_snapshot_stop,
+	.mirror = qemu_mirror,
 	.keep = qemu_keep,
 	.keep_stop = qemu_keep_stop,
 	.grown = qemu_grown,

@@ -178,6 +178,12 @@ struct domain {
 	} ping;
 	struct usage usage;		/* while VISIT_USAGE gathers it */
 	struct qemu_copies copies;
+	struct {
+		size_t jobs;		/* that were begun */
+		enum mirror_action action;
+		struct mono until;	/* it may take so long */
+		struct env_timer *timer;
+	} mirror;
 	struct qemu_change change;
 	struct {
 		struct json_t *drives, *nodes;	/* owned; @drives is set during a try */
@@ -312,6 +318,9 @@ void qemu_copies_end(struct domain *d, qmp_done_fn *closed);
  * one that waits for space.
  */
 void qemu_copies_ended(struct domain *d);
+
+/* qemu_mirror.c */
+int qemu_mirror(void *drv, struct domain *d, const struct mirror_params *params, driver_done_fn *done, void *ctx, struct err *ret_err);
 
 /* qemu_thin_grow.c: images that fill their devices. */
 /* Its state is known anew: a guest that runs is watched, and one whose disk failed may stand for want of space. */

@@ -176,6 +176,9 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 		return;
 	if (!strcmp(buf_cstr(&line), "pool accept")) /* needs an agent: see test_storage.py */
 		return;
+	if (verb->options & OPT(BANDWIDTH) &&
+	    noun->verbs != cli_guest_verbs) /* need two pools: see test_move.py */
+		return;
 	if (!strcmp(buf_cstr(&line), "guard test")) /* needs a reset: see test_timing.py */
 		return;
 	if (!strcmp(buf_cstr(&line), "guest adopt")) /* needs a domain: see xenlab_host.py */
@@ -197,7 +200,8 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 	buf_str(&line, verb->options & OPT(YES) ? " --json --yes" : " --json");
 	expect_json(buf_cstr(&line));
 	for (size_t i = 0; i < ARRAY_SIZE(ways); i++)
-		if (verb->options >> ways[i] & 1) {
+		if (verb->options >> ways[i] & 1 &&
+		    strcmp(verb->name, "disk") != 0) { /* only its move waits */
 			buf_printf(&line, " %s", cli_options[ways[i]].name);
 			expect_json(buf_cstr(&line));
 		}

@@ -38,18 +38,13 @@ static int next_version(struct cli *cli, const char *name, int64_t *ret_number)
 	return ret;
 }
 
-static int check_stopped(struct change *c)
+static int warn_of_state(struct change *c)
 {
 	const json_t *g = c->before.result;
 
-	if (*cli_str(g, "node") || strcmp(cli_str(g, "desired"), "stopped"))
-		return cli_error(
-			c->cli, EXIT_REFUSED,
-			"template create: %s is running; stop it first with `domus guest stop %s`",
-			c->name, c->name);
-	if (json_object_get(g, "saved") && !cli_flag(c->cli, OPT_SNAPSHOT))
-		cli_error(c->cli, 0, "%s is saved, so instances will boot as after a power cut",
-			  c->name);
+	if ((*cli_str(g, "node") || json_object_get(g, "saved")) && !cli_flag(c->cli, OPT_SNAPSHOT))
+		cli_error(c->cli, 0, "%s is %s, so instances will boot as after a power cut",
+			  c->name, *cli_str(g, "node") ? "running" : "saved");
 	return 0;
 }
 
@@ -84,7 +79,7 @@ static int run_create(struct cli *cli)
 
 	if (ret)
 		return ret;
-	ret = change_begin(cli, cli->args[1], &c) ?: check_stopped(&c);
+	ret = change_begin(cli, cli->args[1], &c) ?: warn_of_state(&c);
 	if (ret == 0)
 		ret = clone_identity(&c, SAY(name, ".v", NUM(number))) ?: clone_volumes(&c);
 	return change_end(&c, ret ?: add(&c, name, number));
@@ -277,7 +272,7 @@ const struct cli_verb cli_template_verbs[] = {
 	{ "show", "TEMPLATE[@VERSION]", 1, 1, OPT(CURRENT),
 	  "show its versions, notes and instances", template_show, 0 },
 	{ "create", "TEMPLATE GUEST", 2, 2, OPT(NOTE) | OPT(SNAPSHOT) | TASK_OPTIONS,
-	  "copy a stopped guest into a template, or into its next version", run_create, 0 },
+	  "copy a guest into a template, or into its next version", run_create, 0 },
 	{ "define", "TEMPLATE[@VERSION] FILE|-", 2, 2, OPT(NOTE),
 	  "create a version from a definition and its volumes", run_define, 0 },
 	{ "instance", "TEMPLATE[@VERSION] NEW [KEY=VALUE...]", 2, -1, OPT(THIN) | TASK_OPTIONS,

@@ -6,7 +6,7 @@ domus-template - versioned guest templates
 
 # DESCRIPTION
 
-A template is a copy of a stopped guest: its definition, and disks that are immutable. An instance is a new guest created from one version of it.
+A template is a copy of a guest: its definition, and disks that are immutable. An instance is a new guest created from one version of it.
 
 ```
 domus guest install base --image debian.qcow2 --ssh-key key.pub

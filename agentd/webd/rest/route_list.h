@@ -171,6 +171,10 @@ ROUTE(COMMAND, PATCH, "/guests/{name}/disks/{disk}", "guest disk set", GUEST_CHA
 ROUTE(COMMAND, DELETE, "/guests/{name}/disks/{disk}", "guest disk remove", GUEST_CHANGE,
       "ChangedGuest", .summary = "remove a disk; its volume stays",
       TAKES(A_GUEST, ARG(NAME, disk, "as disk1"), CHANGES))
+ROUTE(COMMAND, POST, "/guests/{name}/disks/{disk}/move", "guest disk move", VOLUME_MOVE, "Volume",
+      .summary = "move a disk to another pool", WAITS,
+      TAKES(A_GUEST, ARG(NAME, disk, "as disk1"), ARG(NAME, to, "the pool"), FORMAT,
+	    OPTION(SIZE, bandwidth), FLAG(force)))
 ROUTE(COMMAND, POST, "/guests/{name}/nics", "guest nic add", GUEST_CHANGE, "ChangedGuest",
       .summary = "add a NIC", TAKES(A_GUEST, ARG(NAME, bridge), MAY_SETTINGS, CHANGES))
 ROUTE(COMMAND, PATCH, "/guests/{name}/nics/{nic}", "guest nic set", GUEST_CHANGE, "ChangedGuest",
@@ -229,6 +233,10 @@ ROUTE(COMMAND, POST, "/templates/{template}/rollback", "template rollback", TEMP
 ROUTE(METHOD, GET, "/pools", "pool list", POOL_LIST, "[Pool]", TAKES(FILTER(name), FILTER(backend)))
 ROUTE(COMMAND, GET, "/pools/{name}", "pool show", POOL_LIST, "Pool", TAKES(ARG(NAME, name)))
 ROUTE(METHOD, GET, "/pools/{name}/check", "pool check", POOL_CHECK, "PoolCheck")
+ROUTE(COMMAND, POST, "/pools/{name}/drain", "pool drain", VOLUME_MOVE, "EndedTask",
+      .task = "pool-drain",
+      TAKES(ARG(NAME, name), ARG(NAME, to, "the pool that takes its volumes"),
+	    OPTION(SIZE, bandwidth), FLAG(force)))
 ROUTE(METHOD, DELETE, "/pools/{name}", "pool delete", POOL_DELETE, "Done")
 
 ROUTE(METHOD, GET, "/volumes", "volume list", VOLUME_LIST, "[Volume]",
@@ -242,11 +250,13 @@ ROUTE(COMMAND, POST, "/volumes/{pool}/{name}/import", "image import", IMAGE_IMPO
       TAKES(ARG(TEXT, image, "/uploads/NAME, or an allowed URL"), A_VOLUME,
 	    OPTION(NAME, format, "raw, qcow2 or iso"), OPTION(TEXT, sha256)))
 ROUTE(COMMAND, POST, "/volumes/{pool}/{name}/resize", "volume resize", VOLUME_RESIZE, "Volume",
-      WAITS, TAKES(A_VOLUME, ARG(SIZE, size)))
+      WAITS, TAKES(A_VOLUME, ARG(SIZE, size, "the new size, or with a + what to add")))
 ROUTE(COMMAND, POST, "/volumes/{pool}/{name}/rename", "volume rename", VOLUME_RENAME, "Nothing",
       WAITS, TAKES(A_VOLUME, NEW_NAME))
 ROUTE(COMMAND, POST, "/volumes/{pool}/{name}/clone", "volume clone", VOLUME_CLONE, "Volume", WAITS,
       TAKES(A_VOLUME, ARG(TEXT, to, "[POOL/]NAME"), FORMAT, FLAG(thin), OPTION(NAME, snapshot)))
+ROUTE(COMMAND, POST, "/volumes/{pool}/{name}/move", "volume move", VOLUME_MOVE, "Volume", WAITS,
+      TAKES(A_VOLUME, ARG(NAME, to, "the pool"), FORMAT, OPTION(SIZE, bandwidth), FLAG(force)))
 ROUTE(COMMAND, POST, "/volumes/{pool}/{name}/cancel", "volume cancel", VOLUME_CANCEL, "Nothing",
       WAITS, TAKES(A_VOLUME))
 ROUTE(METHOD, POST, "/volumes/{pool}/{name}/forget", "volume forget", VOLUME_FORGET, "Done")

@@ -26,6 +26,11 @@ struct qemu_action {
 
 typedef VEC(struct qemu_action) qemu_plan;
 void qemu_plan_free(qemu_plan *plan);
+/* The arguments are as for json_pack; NULL: none. The action stays valid until the next one is added. */
+struct qemu_action *qemu_plan_add(qemu_plan *plan, enum qemu_act act, const char *command,
+				  const char *fmt, ...);
+/* Closes the drive's volume, as far as an ACT_LOOK at the block nodes has found it. */
+void qemu_plan_close(const struct spec_disk *drive, qemu_plan *plan);
 
 /* What no command line can say: limits, links, the balloon. Empty for most guests. */
 void qemu_plan_start(const struct qemu_argv_args *a, qemu_plan *out);
