@@ -131,6 +131,7 @@ struct domain_args {
 	const struct guest_spec *spec;		/* copied as needed */
 	uint64_t epoch;
 	uint32_t layout;			/* 0, 1: the machine of the first release; 2: with ports, balloon and all keys of level 6 */
+	struct id generation;			/* the VM generation ID, which layout 3 adds */
 	const char *cpu;			/* the model for a @spec that names none; NULL: Nehalem */
 	const char *const *disk_paths;		/* one for each spec_volume, from storage */
 	const char *const *disk_formats;	/* "raw" or "qcow2", likewise; NULL: all are raw */

@@ -391,3 +391,5 @@ COMMAND(SESSION_END, session_end, "session-end", 9, "secret_sum")
 /* name: the guest; from: the user; detail: the console */
 COMMAND(TICKET_CREATE, ticket_create, "ticket-create", 9, "name from detail secret_sum credential")
 COMMAND(TICKET_USE, ticket_use, "ticket-use", 9, "secret_sum")
+/* An installer's process is about to end. ok: it has written to no disk */
+COMMAND(REPORT_UNWRITTEN, report_unwritten, "report-unwritten", 9, "name epoch ok")

@@ -390,6 +390,8 @@ EVENT(INSTALL_STARTED, "install.started", INFO, "is being installed")
 EVENT(INSTALL_RESTARTED, "install.restarted", WARNING,
       "installation starts again on an empty disk; the old disk is kept as {pool}/{old_disk}",
       "pool", "old_disk")
+EVENT(INSTALL_REPEATED, "install.repeated", WARNING,
+      "the installer starts again, since it has not written to the disk yet")
 EVENT(INSTALL_DONE, "install.done", INFO, "installation done: {cause}")
 EVENT(INSTALL_STOPPED, "install.stopped", WARNING, "installation stopped: {cause}")
 EVENT(INSTALL_FAILED, "install.failed", ERROR, "installation failed: {cause}")
@@ -642,6 +644,8 @@ EVENT(CAUSE_INSTALLER_STOPPED, "cause.installer-stopped", NONE, "the disk stays 
 EVENT(CAUSE_INSTALLER_REBOOTED, "cause.installer-rebooted", NONE, "a user has rebooted the guest")
 EVENT(CAUSE_INSTALLER_INTERRUPTED, "cause.installer-interrupted", NONE,
       "it was interrupted {times} times", "#times")
+EVENT(CAUSE_INSTALLER_WROTE_NOTHING, "cause.installer-wrote-nothing", NONE,
+      "the installer has ended {count} times without writing to the disk", "count")
 EVENT(CAUSE_INSTALL_DISK_BUSY, "cause.install-disk-busy", NONE,
       "it was interrupted while its disk was being changed")
 EVENT(CAUSE_INSTALL_DISK_FAILED, "cause.install-disk-failed", NONE,

@@ -175,6 +175,8 @@ struct installation {
 	uint32_t attempt;		/* from 1 */
 	char pool[MODEL_NAME_MAX], disk[MODEL_NAME_MAX];
 	char answers[MODEL_NAME_MAX];	/* an ISO of that pool, which is deleted at the end; "": none */
+	bool unwritten;			/* its process is ending, and has written to no disk. Since level 9 */
+	uint32_t empty_runs;		/* processes that have ended so. Since level 9 */
 };
 
 /* Which side decides where and whether a guest runs. Domus guards ownership for all. */
@@ -257,6 +259,7 @@ struct guest {
 	struct guest_change change;
 	uint64_t defined;		/* index at which one of its definitions changed last */
 	uint32_t layout;		/* of its process; 0: layout 1, or it has none */
+	uint64_t generation;		/* changes when a disk goes back in time; 0: none has. Since level 9 */
 	bool reboots;			/* it is being stopped in order to start again */
 	/* Of its process (cpu_flags.h, live.h); empty without one. Since level 9 */
 	offers dropped;			/* the flags of @wants that it runs without */

@@ -475,7 +475,7 @@ See *domus-template*(7). _TEMPLATE_ without a version means the current version.
 *template define* _TEMPLATE_[@_VERSION_] _FILE_ [*--note* _TEXT_]
 	Create a version from a definition. The template takes over the volumes that the definition names, without copying them.
 
-*template instance* _TEMPLATE_[@_VERSION_] _NEW_ [_KEY_=_VALUE_...] [*--thin*]
+*template instance* _TEMPLATE_[@_VERSION_] _NEW_ [_KEY_=_VALUE_...] [*--thin*] [*--ip* _ADDRESS_/_BITS_] [*--gateway* _ADDRESS_] [*--dns* _ADDRESS_] [*--network-config* _FILE_] [*--user* _NAME_] [*--ssh-key* _FILE_] [*--password-file* _FILE_] [*--answers* _FILE_]
 	Create a guest with copies of the template's disks and its own identity.
 
 *template list*, *template show* _TEMPLATE_[@_VERSION_], *template diff* _TEMPLATE_ [_FROM_ [_TO_]]
@@ -523,7 +523,7 @@ DOMUS_SSH='ssh -l root'. If it is empty or ssh fails, the subcommand names the n
 
 # INSTALLING
 
-*guest install* _NAME_ *--media* _ISO_|*--image* _IMAGE_|*--netboot* _URL_ [*--sha256* _SUM_] [*--os* _NAME_] [*--ssh-key* _FILE_] [*--password-file* _FILE_] [*--user* _NAME_] [*--hostname* _NAME_] [*--answers* _FILE_] [*--network-config* _FILE_] [*--kernel-args* _TEXT_] [*--memory* _SIZE_] [*--vcpus* _N_] [*--disk-size* _SIZE_] [*--pool* _POOL_] [*--format* raw|qcow2] [*--bridge* _BRIDGE_] [*--uefi*] [*--on* _NODE_] [*--timeout* _TIME_] [*--dry-run*] [_KEY_=_VALUE_...]
+*guest install* _NAME_ *--media* _ISO_|*--image* _IMAGE_|*--netboot* _URL_ [*--sha256* _SUM_] [*--os* _NAME_] [*--ssh-key* _FILE_] [*--password-file* _FILE_] [*--user* _NAME_] [*--hostname* _NAME_] [*--answers* _FILE_] [*--drivers* _ISO_] [*--edition* _NAME_] [*--ip* _ADDRESS_/_BITS_] [*--gateway* _ADDRESS_] [*--dns* _ADDRESS_] [*--network-config* _FILE_] [*--kernel-args* _TEXT_] [*--memory* _SIZE_] [*--vcpus* _N_] [*--disk-size* _SIZE_] [*--pool* _POOL_] [*--format* raw|qcow2] [*--bridge* _BRIDGE_] [*--uefi*] [*--on* _NODE_] [*--timeout* _TIME_] [*--dry-run*] [_KEY_=_VALUE_...]
 	Create a guest with its disk, and install an operating system on it. See *domus-install*(7).
 
 # VOLUMES, SNAPSHOTS AND IMAGES

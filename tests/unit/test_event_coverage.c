@@ -20,6 +20,7 @@ static const char *const bookkeeping[COMMAND_KIND_MAX] = {
 	[CMD_SPARE_CLAIM] = "a step of a migration",
 	[CMD_SPARE_GONE] = "a step of a migration",
 	[CMD_REPORT_STANDS] = "a step of saving memory",
+	[CMD_REPORT_UNWRITTEN] = "a step of an installer's end",
 	[CMD_BACKUP_DUE] = "a step of a backup, or a turn without data",
 	[CMD_UPDATE_STEP] = "waiting is no step",
 	[CMD_REPORT_UPDATE] = "a step of an update",

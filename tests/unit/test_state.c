@@ -105,7 +105,8 @@ static void fill_guest(struct model *m)
 	STRCPY(g->cpu, "Haswell-v4");
 	STRCPY(g->origin.name, "web");
 	STRCPY(g->change.failed, "no");
-	g->install = (struct installation){ INSTALL_RUNNING, 1, "p", "disk", "answers" };
+	g->install = (struct installation){ INSTALL_RUNNING, 1, "p", "disk", "answers", true, 1 };
+	g->generation = 7;
 	EMPTY(g->wants);
 	vec_push(&g->wants, (struct offered){ "uefi" });
 	EMPTY(g->dropped);

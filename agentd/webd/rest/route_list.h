@@ -111,6 +111,8 @@ ROUTE(COMMAND, POST, "/guests/{name}/install", "guest install", GUEST_INSTALL, "
       TAKES(A_GUEST,
 	    OPTION(TEXT, image, "a cloud image: /uploads/NAME, a volume, or an allowed URL"),
 	    OPTION(TEXT, media, "an installer's ISO: /uploads/NAME, or a volume"),
+	    OPTION(TEXT, drivers, "a second ISO, such as virtio-win: /uploads/NAME, or a volume"),
+	    OPTION(TEXT, edition), OPTION(TEXT, ip), OPTION(TEXT, gateway), OPTION(TEXT, dns),
 	    OPTION(TEXT, sha256), OPTION(TEXT, os), OPTION(FILE, answers),
 	    OPTION(TEXT, user, "the first user, who may use sudo; default: domus"),
 	    OPTION(FILE, password_file), OPTION(FILE, ssh_key), OPTION(TEXT, hostname),
@@ -218,7 +220,10 @@ ROUTE(COMMAND, POST, "/templates/{template}/define", "template define", TEMPLATE
       TAKES(A_TEMPLATE, VERSION, DEFINITION, OPTION(TEXT, note)))
 ROUTE(COMMAND, POST, "/templates/{template}/instances", "template instance", TEMPLATE_INSTANCE,
       "EndedTask", .task = "template-instance",
-      TAKES(A_TEMPLATE, VERSION, ARG(NAME, name, "of the new guest"), FLAG(thin), MAY_SETTINGS))
+      TAKES(A_TEMPLATE, VERSION, ARG(NAME, name, "of the new guest"), FLAG(thin), OPTION(TEXT, ip),
+	    OPTION(TEXT, gateway), OPTION(TEXT, dns), OPTION(FILE, network_config),
+	    OPTION(TEXT, user, "a user who may use sudo; default: domus"), OPTION(FILE, ssh_key),
+	    OPTION(FILE, password_file), OPTION(FILE, answers), MAY_SETTINGS))
 ROUTE(COMMAND, GET, "/templates/{template}/diff", "template diff", TEMPLATE_LIST, "TemplateDiff",
       TAKES(A_TEMPLATE, ARG(NUMBER, from), MAY_ARG(NUMBER, to)))
 ROUTE(COMMAND, POST, "/templates/{template}/rollback", "template rollback", TEMPLATE_USE, "Done",
