@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The executor's jobs: each operation of the model that is ours becomes one, is stepped, and is reported. */
 #include "exec_priv.h"
+#include "installer.h"
 #include "relock.h"
 
 #include <stdarg.h>
@@ -349,6 +350,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	watch_pools(x);
 	offers_watch(x);
 	pulse_watch(x);
+	installer_watch(x);
 	relock_follow(x);
 	carry_sweep(x);
 	devices_watch(x);
@@ -400,6 +402,7 @@ struct exec *exec_new(const struct exec_conf *conf)
 	x->backups = map_new(free);
 	x->ended = map_new(free);
 	x->pulses = map_new(free);
+	x->installers = map_new(free);
 	x->kept = map_new(free);
 	x->taken_down = map_new(free);
 	x->confirmed = map_new(free);
@@ -429,6 +432,8 @@ void exec_free(struct exec *x)
 	map_free(x->kept);
 	env_cancel(&x->conf.env, &x->pulse_timer);
 	map_free(x->pulses);
+	env_cancel(&x->conf.env, &x->installer_timer);
+	map_free(x->installers);
 	env_cancel(&x->conf.env, &x->offers_timer);
 	space_free(x);
 	devices_free(x);

@@ -145,6 +145,8 @@ struct exec {
 	} sweep;
 	struct map *pulses;		/* guest -> struct pulse */
 	struct env_timer *pulse_timer;
+	struct map *installers;		/* guest -> struct installer */
+	struct env_timer *installer_timer;
 	struct map *locks;		/* pool -> struct lock */
 };
 
@@ -333,6 +335,8 @@ struct machine {
 	char cpu[sizeof(((struct guest *)0)->cpu)];
 };
 void machine_describe(const struct exec *x, const struct guest *g, const struct guest_spec *spec, char *const *paths, struct machine *ret);
+/* Turns discard off for files that were created with all their space: a trim would give it away. */
+void machine_keep_reserved(const struct exec *x, struct guest_spec *spec);
 /* The slot of the drive in which @g has that volume; -1: none. */
 int machine_slot(const struct guest *g, const char *pool, const char *volume);
 

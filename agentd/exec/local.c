@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The processes on this node: what happens to them, and whether they may be here. */
 #include "exec_priv.h"
+#include "installer.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -205,7 +206,7 @@ static void finish(struct exec *x, struct local *l, enum end_cause cause, const 
 		l->cause = cause;
 	if (!l->why[0])
 		STRCPY(l->why, why);
-	local_end(x, l);
+	installer_end(x, l);
 }
 
 /* How the guest ended itself; END_CAUSE_INVALID: it did not. */
