@@ -381,6 +381,7 @@ static void qemu_free(void *drv)
 	free(q->run_dir);
 	free(q->dir);
 	free(q->console_dir);
+	free(q->site_dir);
 	free(q);
 }
 
@@ -466,6 +467,7 @@ static struct qemu *qemu_new(const struct qemu_conf *conf)
 	q->machine = or_default(conf->machine, "pc-q35-7.2");
 	q->run_dir = or_default(conf->run_dir, "/run/domus");
 	q->dir = below(q->run_dir, "/guests");
+	q->site_dir = mem_strdup(conf->site_dir ?: "/etc/domus");
 	q->console_dir = below(q->run_dir, "/consoles");
 	q->accel = conf->accel;
 	q->cache_writeback = conf->cache_writeback;

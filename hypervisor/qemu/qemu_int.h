@@ -27,6 +27,7 @@ struct qemu {
 	const struct driver_events *events;
 	void *ctx;
 	char *binary, *machine, *run_dir, *launcher, *cgroup;
+	char *site_dir;
 	char *dir, *console_dir; /* run_dir/guests, run_dir/consoles */
 	gid_t console_gid;       /* -1: consoles are root's alone */
 	bool cache_writeback, sandbox_off;
@@ -45,7 +46,7 @@ struct qemu {
 struct qemu_leaving;
 
 struct qemu_taps {
-	int fds[SPEC_NICS_MAX];
+	int fds[SPEC_NICS_MAX * SPEC_QUEUES_MAX];
 	size_t n;
 };
 
