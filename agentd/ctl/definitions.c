@@ -120,6 +120,8 @@ static const char *remedy(const char *word)
 		return " (apt-get install ovmf)";
 	if (!strcmp(word, OFFER_XEN))
 		return " (see man 7 domus-xen)";
+	if (!strcmp(word, "vhost"))
+		return " (modprobe vhost_net)";
 	return !strcmp(word, "tpm") ? " (apt-get install swtpm)" : "";
 }
 

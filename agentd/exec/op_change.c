@@ -43,6 +43,7 @@ static void begin_next(struct job *j, const struct guest *g, struct local *l)
 		volumes_hand_over(&j->tickets, l);
 		return;
 	}
+	machine_keep_reserved(j->x, j->spec);
 	machine_describe(j->x, g, j->spec, j->paths.v, &machine);
 	rc = driver->ops->change(driver->drv, l->domain, j->from, &machine.args, job_called, j,
 				 &err);

@@ -183,6 +183,7 @@ int apply_guest_restore(struct model *m, const struct command *c, struct err *re
 	if (rc == 0) {
 		g = model_guest(m, c->guest->name);
 		memory_drop(m, g, NOTICE(CAUSE_GUEST_RESTORED));
+		memory_new_generation(m, g);
 		vec_each(s, &all)
 			swap_names(m, s);
 		if (c->with_facts)

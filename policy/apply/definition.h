@@ -6,8 +6,6 @@
 #include "base/err.h"
 #include "policy/model.h"
 
-#define LAYOUT_NEWEST 2
-
 /* apply_guest.c: whether volumes and addresses of @def can be those of the guest of its name. */
 int definition_check_parts(const struct model *m, const struct guest *def, struct err *ret_err);
 /* Copies @def into @g, all but the name. The caller sees to the lookup. */

@@ -157,6 +157,39 @@ static void wire(const struct spec_nic *old, const struct spec_nic *nic, qemu_pl
 		add(plan, ACT_WIRE, NULL, NULL)->nic = *nic;
 }
 
+static json_t *fd_name(const char *kind, const struct spec_nic *nic, uint32_t queue)
+{
+	return queue ? json_sprintf("%s%u-%u", kind, nic->at.slot, queue)
+		     : numbered(kind, nic->at.slot);
+}
+
+/* Passes a descriptor for each queue. Returns their names as netdev_add takes them. */
+static json_t *pass_fds(const struct spec_nic *nic, enum qemu_act act, qemu_plan *plan)
+{
+	_cleanup_(buf_free) struct buf names = { 0 };
+
+	for (uint32_t i = 0; i < (nic->queues ?: 1); i++) {
+		json_t *name = fd_name(act == ACT_TAP ? "net" : "vhost", nic, i);
+
+		buf_printf(&names, "%s%s", i ? ":" : "", json_string_value(name));
+		add(plan, act == ACT_TAP && i ? ACT_QUEUE : act, "getfd", "{s:o}", "fdname", name)
+			->nic = *nic;
+	}
+	return json_string(names.data);
+}
+
+/* vhost-net comes first, so that a node without it leaves no tap behind. */
+static void add_netdev(const struct spec_nic *nic, qemu_plan *plan)
+{
+	json_t *vhosts = nic->vhost ? pass_fds(nic, ACT_VHOST, plan) : NULL;
+	json_t *taps = pass_fds(nic, ACT_TAP, plan);
+	bool several = nic->queues > 1;
+
+	add(plan, ACT_CALL, "netdev_add", "{s:s, s:o, s:o, s:b, s:o*}", "type", "tap", "id",
+	    numbered("net", nic->at.slot), several ? "fds" : "fd", taps, "vhost", nic->vhost,
+	    several ? "vhostfds" : "vhostfd", vhosts);
+}
+
 static void open_taps(const struct guest_spec *from, const struct guest_spec *to, qemu_plan *plan)
 {
 	const struct spec_nic *nic;
@@ -165,11 +198,10 @@ static void open_taps(const struct guest_spec *from, const struct guest_spec *to
 		json_auto_t *id = numbered("net", nic->at.slot);
 		size_t first = plan->n;
 
-		add(plan, ACT_TRY, "closefd", "{s:O}", "fdname", id);
+		for (uint32_t i = 0; i < (nic->queues ?: 1); i++)
+			add(plan, ACT_TRY, "closefd", "{s:o}", "fdname", fd_name("net", nic, i));
 		add(plan, ACT_TRY, "netdev_del", "{s:O}", "id", id);
-		add(plan, ACT_TAP, "getfd", "{s:O}", "fdname", id)->nic = *nic;
-		add(plan, ACT_CALL, "netdev_add", "{s:s, s:O, s:O, s:b}", "type", "tap", "id", id,
-		    "fd", id, "vhost", 0);
+		add_netdev(nic, plan);
 		wire(NULL, nic, plan);
 		if_missing(plan, first, "nic", nic->at.slot);
 		wire(spec_nic_at(from, nic->at.slot) ?: nic, nic, plan);

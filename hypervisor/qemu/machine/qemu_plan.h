@@ -12,6 +12,8 @@ enum qemu_act {
 	ACT_INSIST, /* the command is repeated until QEMU takes it */
 	ACT_AWAIT,  /* the command is repeated until it does not list @with any more */
 	ACT_TAP,    /* the command gets a new tap for @nic */
+	ACT_QUEUE,  /* the command gets one more queue of that tap */
+	ACT_VHOST,  /* the command gets a new descriptor of vhost-net */
 	ACT_WIRE,   /* no command: the tap of @nic gets its bridge, VLAN and rate */
 };
 
