@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus template: the verbs that give orders. */
+#include "instance_seed.h"
 #include "template.h"
 
 #include "cli/guest/change.h"
@@ -141,6 +142,7 @@ static int run_instance(struct cli *cli)
 	_cleanup_(template_clear) struct chosen_template t = { 0 };
 	const char *name = cli->args[1];
 	struct change c = { .cli = cli };
+	struct instance_seed seed = { 0 };
 	int ret = task_claim(cli, OBJECT_GUEST, name) ?: template_choose(cli, cli->args[0], &t) ?: clone_check_new(cli, name);
 
 	if (ret)
@@ -149,8 +151,11 @@ static int run_instance(struct cli *cli)
 	c.name = cli_str(json_object_get(t.version, "spec"), "name");
 	c.spec = json_deep_copy(json_object_get(t.version, "spec"));
 	json_object_set_new(c.spec, "cloud_init", json_true());
-	ret = clone_identity(&c, name) ?: clone_volumes(&c);
-	return change_end(&c, ret ?: define_instance(&c, &t));
+	ret = clone_identity(&c, name) ?: instance_seed_create(&c, &seed) ?: clone_volumes(&c);
+	instance_seed_insert(&seed);
+	ret = change_end(&c, ret ?: define_instance(&c, &t));
+	install_clear(&seed.files);
+	return ret;
 }
 
 static int run_rollback(struct cli *cli)
@@ -280,8 +285,9 @@ const struct cli_verb cli_template_verbs[] = {
 	  "copy a stopped guest into a template, or into its next version", run_create, 0 },
 	{ "define", "TEMPLATE[@VERSION] FILE|-", 2, 2, OPT(NOTE),
 	  "create a version from a definition and its volumes", run_define, 0 },
-	{ "instance", "TEMPLATE[@VERSION] NEW [KEY=VALUE...]", 2, -1, OPT(THIN) | TASK_OPTIONS,
-	  "create a guest from the template", run_instance, 0 },
+	{ "instance", "TEMPLATE[@VERSION] NEW [KEY=VALUE...]", 2, -1,
+	  OPT(THIN) | SEED_OPTIONS | TASK_OPTIONS, "create a guest from the template", run_instance,
+	  0 },
 	{ "diff", "TEMPLATE [FROM [TO]]", 1, 3, OPT(CURRENT), "compare two versions", template_diff,
 	  0 },
 	{ "rollback", "TEMPLATE [VERSION]", 1, 2, 0,
