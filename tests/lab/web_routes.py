@@ -99,7 +99,7 @@ def tour_templates(api):
     api("POST /templates/t/rollback")
     assert api("GET /templates/t")["current"] == api("GET /templates")[0]["current"] == 1
     api("GET /templates/t/diff?from=1&to=2")
-    api("POST /templates/t/instances", name="instance", version=2, settings={"memory": "48M"})
+    api("POST /templates/t/instances", name="instance", version=2, ip="dhcp", settings={"memory": "48M"})
     assert api("GET /guests/instance")["template"]["version"] == 2
     api("POST /volumes", pool="default", name="own", size="1M")
     api("POST /templates/t/define", definition={"name": "t", "memory_mib": 32, "disks": [{"volume": "own"}]})
