@@ -142,13 +142,17 @@ def test_machines_of_the_last_release(make_lab: Callable[..., Lab], build: Path)
     old = released_agent(build, LAST_RELEASE, "domus-launch", "domus-keep")
     lab = make_lab(3, agents=False)
     for node in lab.nodes:
-        node.install(old if node.name == "n1" else None)
+        node.install(old)
         node.agent("start")
     cluster = formed(lab)
     runs, saved = (Shell(cluster, name).create(tablet=True) for name in ("runs", "saved"))
     boots = runs.boot(), saved.boot()
     saved.do("save")
-    assert refusal(lambda: runs.do("set", "hyperv=on")).status == REFUSED
+    for node in cluster.others("n1"):
+        node.install(None)
+        node.agent("restart")
+        cluster.settle()
+    assert refusal(lambda: domus(cluster.node("n2"), "guest", "set", "runs", "hyperv=on")).status == REFUSED
     assert runs.do("migrate", "n2")["layout"] == 2
     cluster.node("n1").install(None)
     cluster.node("n1").agent("restart")
