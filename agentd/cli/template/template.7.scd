@@ -47,7 +47,7 @@ domus template instance web web2 --ip 192.0.2.12/24 --gateway 192.0.2.1 --dns 19
 
 *--ip*, *--gateway*, *--dns*, *--network-config*, *--user*, *--ssh-key*, *--password-file* and *--answers* are as in *domus-install*(7). Each of them gives the instance a cloud-init seed of its own, which *guest delete --disks* deletes with it. The guest needs cloud-init.
 
-The new seed takes nothing from the template's. The users on the disk stay, and one that exists keeps its password. Without an address, or with *--ip dhcp*, the instance uses DHCP. If the original got its address by *--ip*, every instance gets its own seed.
+The new seed takes nothing from the template's. The users on the disk stay, and one that exists keeps its password. With *--ssh-key* alone, that user needs no password for sudo. Without an address, or with *--ip dhcp*, the instance uses DHCP. If the original got its address by *--ip*, every instance gets its own seed.
 
 # IDENTITY
 
