@@ -398,3 +398,8 @@ COMMAND(TICKET_USE, ticket_use, "ticket-use", 9, "secret_sum")
 COMMAND(VOLUME_MOVE, volume_move, "volume-move", 9, "pool name from format mib_per_s force")
 /* name: the guest; params: a volume's number -> its clone's name; size: the guest's revision */
 COMMAND(GUEST_CLONE_VOLUMES, guest_clone_volumes, "guest-clone-volumes", 9, "name params size")
+
+/* ---- installers ---- */
+
+/* An installer's process is about to end. ok: it has written to no disk */
+COMMAND(REPORT_UNWRITTEN, report_unwritten, "report-unwritten", 9, "name epoch ok")
