@@ -34,6 +34,7 @@ mapping="user-mode-linux lvm2 kmod"
 # Each release of Debian has only its own installer.
 release=$(cut -d . -f 1 /etc/debian_version 2>/dev/null || :)
 systems="mmdebstrap bubblewrap e2fsprogs dnsmasq-base debian-installer-$release-netboot-amd64"
+systems="$systems virt-v2v nbdkit libnbd-bin linux-image-cloud-amd64"
 ocf="libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients"
 web="mmdebstrap e2fsprogs postgresql-client"
 files="guestfish linux-image-cloud-amd64 e2fsprogs"

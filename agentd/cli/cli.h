@@ -88,6 +88,7 @@ enum cli_option {
 	OPT_FORGET,
 	OPT_ADOPT,
 	OPT_IMPORT,
+	OPT_CONVERT,
 	OPT_NAME,
 	OPT_FORMAT,
 	OPT_SPARSE,
@@ -201,7 +202,7 @@ extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_v
 	cli_guest_verbs[], cli_import_verbs[], cli_resource_verbs[], cli_top_verbs[], cli_backup_verbs[], cli_repository_verbs[],
 	cli_events_verbs[], cli_why_verbs[], cli_request_verbs[], cli_ledger_verbs[], cli_check_verbs[],
 	cli_plan_verbs[], cli_export_verbs[], cli_arm_verbs[], cli_disarm_verbs[], cli_policy_verbs[], cli_capacity_verbs[];
-extern const struct cli_verb cli_user_verbs[], cli_token_verbs[], cli_allow_verbs[], cli_audit_verbs[], cli_web_verbs[];
+extern const struct cli_verb cli_user_verbs[], cli_token_verbs[], cli_allow_verbs[], cli_audit_verbs[], cli_web_verbs[], cli_report_verbs[];
 extern const struct cli_noun cli_nouns[];	/* ends with a NULL name */
 
 int cli_main(int argc, char **argv, const struct cli_io *io);

@@ -103,7 +103,7 @@ Options may appear anywhere after _COMMAND_.
 *alert set* _NAME_ *mail*|*webhook*|_PROGRAM_ [_KEY_=_VALUE_|_KEY_=@_FILE_]..., *alert remove* _NAME_, *alert list*, *alert test* [_NAME_]
 	Manage who is notified when a node is lost, fencing fails, a guest is held or a pool is full. See *domus-alerts*(7).
 
-*setup* [*--join* _TOKEN_ | *--leave*]
+*setup* [*--join* _TOKEN_ | *--leave* | *--change-address* _IP_]
 	Set up the corosync ring, bridge, pool and cluster on an empty host, or join an existing cluster. *domus-setup*(8) lists the options.
 	Use *cluster init* and *cluster join* for a ring that you configured by hand.
 
@@ -131,6 +131,10 @@ Options may appear anywhere after _COMMAND_.
 *check*
 	Check this node's configuration; run it on every node. Each finding explains why it matters and how to fix it; *domus-cluster*(7) lists the checks.
 	The exit status is 0 with notes only, 1 with warnings and 2 with errors. Usage errors, 7 and 8 apply as usual.
+
+*report* [_FILE_]
+	Write one archive for a support request, with the versions, checks, configuration, events and logs of all nodes, and without secrets; see *domus-cluster*(7). Run it as root on a node. It needs no quorum.
+	_FILE_ must not exist; the default is domus-report-_DATE_-_TIME_.tar.gz, in UTC. With *--json* the result is {file, nodes: [{name, included, problem}]}.
 
 *events* [*--follow*] [*--after* _N_] [*--since* _TIME_] [*--until* _TIME_] [*--guest* _GUEST_] [*--node* _NODE_] [*--kind* _KIND_,...] [*--user* _NAME_]
 	Show the event log, newest last: the last 50 events, or all after event _N_. *--follow* keeps printing new events.
@@ -386,7 +390,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	The list has each running guest's first IP address, once any is known. *--verbose* and *guest show* add the other addresses, the host name, the operating system and the use of file systems. See *ADDRESSES* in *domus-guest*(5).
 	A guest that reports readiness also shows whether it is *ready*; see *READINESS* in *domus-guest*(5).
 
-*guest define* _FILE_ [*--force*] [*--dry-run*] [*--origin* _TEMPLATE_@_VERSION_] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--hypervisor* _NAME_] [*--verbose*]
+*guest define* _FILE_ [*--force*] [*--dry-run*] [*--origin* _TEMPLATE_@_VERSION_] [*--adopt*] [*--import*] [*--convert*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--hypervisor* _NAME_] [*--verbose*]
 	Create a guest from a definition (*domus-guest*(5)), or change a stopped one, without starting it.
 	_FILE_ may also be "-" for standard input, an xl.cfg or xm file, libvirt domain XML, a Proxmox .conf, a .vmx, an .ovf or an .ova; see *domus-formats*(7) for these and their options.
 	*--dry-run* only prints the definition, and needs no agent. With *--origin*, a new guest counts as an instance of that template.
@@ -430,7 +434,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	Clear the guest's failure history. A *held* guest is started again, and other guests may return to nodes where they failed.
 	A guest that waits for disks on a lost node is tried on the other nodes; run this after you have restored the disks there.
 
-*guest create* _FILE_ [*--on* _NODE_] [*--force*] [*--adopt*] [*--import*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--hypervisor* _NAME_] [*--verbose*], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
+*guest create* _FILE_ [*--on* _NODE_] [*--force*] [*--adopt*] [*--import*] [*--convert*] [*--name* _NAME_] [*--pool* _POOL_] [*--bridge* _BRIDGE_] [*--machine* _NAME_] [*--hypervisor* _NAME_] [*--verbose*], *guest shutdown* _GUEST_... [*--now*] [*--force*], *guest destroy* _GUEST_... [*--force*]
 	*create* is *define* followed by *start*. *shutdown* is the same as *stop*, and *destroy* is the same as *stop --now*.
 
 # CHANGING A GUEST

@@ -126,7 +126,7 @@ ROUTE(COMMAND, POST, "/guests/{name}/import", "guest define --import --only-new"
       .task = "define", PLAN("guest define --import --only-new --dry-run", "ImportPlan"),
       TAKES(ARG(TEXT, file, "/uploads/NAME; its disks are uploads under their own file names"),
 	    OPTION(NAME, name), NEW_POOL, OPTION(TEXT, bridge), OPTION(TEXT, machine),
-	    OPTION(NAME, hypervisor)))
+	    OPTION(NAME, hypervisor), FLAG(convert)))
 ROUTE(COMMAND, POST, "/guests/{name}/clone", "guest clone", GUEST_DEFINE, "EndedTask",
       .task = "clone", TAKES(A_GUEST, NEW_NAME, FLAG(thin), OPTION(NAME, snapshot), MAY_SETTINGS))
 ROUTE(COMMAND, POST, "/guests/{name}/rename", "guest rename", GUEST_RENAME, "Done",
