@@ -29,7 +29,8 @@ const IMAGES = /(?<!\.(iso|ova|ovf|vmx|xml|cfg|xm|conf|json|mf))$/i;
 function requestOf({ needed, text, exact, size, number, flag }: Values): Request {
   const [name, source] = [needed("name"), text("source")];
   const sizes = { memory: size("memory", "M"), vcpus: number("vcpus") };
-  if (source === "import") return request("guest_import", { name }, { file: needed("file"), pool: text("pool"), bridge: text("bridge") });
+  if (source === "import")
+    return request("guest_import", { name }, { file: needed("file"), pool: text("pool"), bridge: text("bridge"), convert: flag("convert") });
   if (source === "template") {
     return request("template_instance", { template: needed("template") }, { name, thin: flag("thin"), settings: sizes as Schemas["Settings"] });
   }
@@ -162,6 +163,7 @@ function Import(): JSX.Element {
         <PoolSelect />
         <BridgeSelect hint="For all its NICs" more={[["", "As in the file"]]} />
       </Row>
+      <Check name="convert" label="Convert with virt-v2v" hint="Fits the drivers and boot loader of a guest from VMware or Xen. It takes some minutes." />
     </>
   );
 }
