@@ -30,7 +30,8 @@ function requestOf({ needed, text, exact, size, number, flag }: Values): Request
   const [name, source] = [needed("name"), text("source")];
   const sizes = { memory: size("memory", "M"), vcpus: number("vcpus") };
   const address = { ip: text("ip"), gateway: text("gateway"), dns: text("dns") };
-  if (source === "import") return request("guest_import", { name }, { file: needed("file"), pool: text("pool"), bridge: text("bridge") });
+  if (source === "import")
+    return request("guest_import", { name }, { file: needed("file"), pool: text("pool"), bridge: text("bridge"), convert: flag("convert") });
   if (source === "template") {
     return request("template_instance", { template: needed("template") }, { name, thin: flag("thin"), ...address, settings: sizes as Schemas["Settings"] });
   }
@@ -193,6 +194,7 @@ function Import(): JSX.Element {
         <PoolSelect />
         <BridgeSelect hint="For all its NICs" more={[["", "As in the file"]]} />
       </Row>
+      <Check name="convert" label="Convert with virt-v2v" hint="Fits the drivers and boot loader of a guest from VMware or Xen. It takes some minutes." />
     </>
   );
 }
