@@ -93,5 +93,8 @@ bool state_runs(enum domain_state state)
 
 bool mirror_can_switch(const struct spec_disk *drive)
 {
+	/* Its controller keeps it in that thread even when paused, and QEMU then refuses another node. */
+	if (drive->iothread && drive->bus == SPEC_SCSI)
+		return false;
 	return drive->at.slot < SPEC_SLOT_CDROM || drive->at.slot == SPEC_SLOT_VARS;
 }

@@ -58,7 +58,7 @@ A running guest copies its disk itself, and pauses for a moment at the end. The 
 
 The same holds while a running guest is cloned. A stopped guest does not start until its move has ended.
 
-These volumes stay: those with snapshots or linked clones, those of templates, shared ones, and saved memory with its guest's disks. So do those of a guest that Pacemaker manages, since its file names the pool. ISOs, the TPM state and a Xen guest's disks move only while their guests are stopped.
+These volumes stay: those with snapshots or linked clones, those of templates, shared ones, and saved memory with its guest's disks. So do those of a guest that Pacemaker manages, since its file names the pool. ISOs, the TPM state, SCSI disks with *iothread=on* and a Xen guest's disks move only while their guests are stopped.
 
 A linked clone becomes a full volume. On DRBD a volume becomes raw, and a running guest switches once both copies are good. On LVM it stays sparse only if it is qcow2 and its guest is stopped.
 

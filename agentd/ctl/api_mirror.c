@@ -23,6 +23,8 @@ static const char *why_not(const struct model *m, const struct command *c)
 		return "it must stay raw; leave out --format";
 	if (!drive || !g->owner.node || mirror_can_switch(drive))
 		return NULL;
+	if (drive->iothread)
+		return "it is a SCSI disk with an I/O thread; stop its guest first";
 	return drive->at.slot == SPEC_SLOT_TPM
 		       ? "it is the TPM state of a running guest; stop that first"
 		       : "it is in the CD drive of a running guest; eject it, or stop the guest";

@@ -202,6 +202,7 @@ static bool switch_drive(struct job *j, const struct guest *g, const struct loca
 	for (size_t i = 0; i < SPEC_DRIVES_MAX; i++)
 		paths[i] =
 			spec_volume(j->spec, i) == params.targets[0].drive ? j->paths.v[0] : none;
+	machine_keep_reserved(j->x, j->spec);
 	machine_describe(j->x, g, j->spec, paths, &machine);
 	return act(j, l, &params);
 }

@@ -240,7 +240,7 @@ static const struct field guest_rows[] = {
 	ROW(194, U32, guest, manner.streams, .since = 6),
 	ROW(191, BOOL, guest, manner.with_disks, .since = 6),
 	ROW(4, U32, guest, memory_mib, ALWAYS),
-	ROW(70, OPTION, guest, mirror, .of = &mirror_record, .since = 9),
+	ROW(73, OPTION, guest, mirror, .of = &mirror_record, .since = 9),
 	LIST(153, guest, misses, MODEL_MISSES_MAX, miss_record, .since = 5),
 	TEXT(24, guest, move.address, ALWAYS),
 	ROW(29, I64, guest, move.began_us, ALWAYS),

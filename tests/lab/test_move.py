@@ -75,6 +75,19 @@ def test_a_moved_disk_is_like_any_other(cluster):
     assert await_rest(cluster, "web") == "fast" and same(content(cluster, "web"), before)
 
 
+def test_disks_with_their_own_threads(cluster):
+    before = create_filled(cluster, "quick", 8)
+    cluster.ask("volume", "create", "quick-scsi", "1M")
+    quick = Shell(cluster, "quick").create(disks=[{"volume": "quick", "iothread": True}, {"volume": "quick-scsi", "bus": "scsi", "iothread": True}])
+    writer = Writer(quick, before)
+    assert "I/O thread" in refused(cluster, "volume", "move", "quick-scsi", "fast")
+    for words in ("volume move quick fast", "guest clone quick quick2", "volume move fast/quick default"):
+        cluster.ask(*words.split())
+        writer.await_more()
+    writer.stop()
+    assert writer.writes_in(content(cluster, "quick")) == writer.acknowledged
+
+
 def test_a_move_that_ends_early_leaves_nothing(cluster):
     before, n2 = create_filled(cluster, "slow", SLOW_MIB), cluster.node("n2")
     run_bare(cluster, "slow", "slow", stop_timeout_s=1)

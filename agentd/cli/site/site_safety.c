@@ -318,20 +318,6 @@ void site_mind_resize(struct site_plan *p, const json_t *volume)
 		mind_memory(p, r.result, SAY("growing ", cli_str(volume, "name")));
 }
 
-static bool is_in_site(const struct site_plan *p, const struct volume_name *v)
-{
-	struct statement *const *s;
-
-	vec_each(s, &p->site->statements) {
-		const char *name = strcmp((*s)->kind, "volume") ? "" : (*s)->cli.args[0];
-
-		if (!strcmp(SAY(strchr(name, '/') ? "" : "default/", name),
-			    SAY(v->pool, "/", v->name)))
-			return true;
-	}
-	return false;
-}
-
 void site_mind_moved(struct site_plan *p, const struct volume_name *v)
 {
 	const json_t *volume;
@@ -340,7 +326,8 @@ void site_mind_moved(struct site_plan *p, const struct volume_name *v)
 	json_array_foreach(p->site->restores ? NULL : p->volumes, i, volume) {
 		struct volume_name now = volume_name_of(volume);
 
-		if (cli_bool(volume, "moved") && !strcmp(now.name, v->name) && !is_in_site(p, &now))
+		if (cli_bool(volume, "moved") && !strcmp(now.name, v->name) &&
+		    !site_find(p->site, "volume", SAY(now.pool, "/", now.name)))
 			site_add(p, SITE_OBSTACLE, "volume", SAY(v->pool, "/", v->name),
 				 "it has moved to pool %s\n"
 				 "write %s/%s in the site, and that pool in its guest's file; or "
