@@ -169,12 +169,6 @@ static int order_placed(struct cli *cli, const made_volumes *made, enum method m
 	return cli_call_optional(cli, method, params, "beside");
 }
 
-void made_note(struct cli *cli, made_volumes *made, const struct volume_name *v)
-{
-	vec_push(made, *v);
-	made_hold(cli);
-}
-
 int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *params)
 {
 	struct volume_name v = { 0 };
@@ -189,8 +183,10 @@ int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *pa
 	}
 	mask_endings(SIG_BLOCK);
 	ret = order_placed(cli, made, method, params);
-	if (ret == 0)
-		made_note(cli, made, &v);
+	if (ret == 0) {
+		vec_push(made, v);
+		cli->n_made++;
+	}
 	return ret ?: await(cli, v, made_look);
 }
 

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Start, stop, kill, pause and resume of a guest on this node. */
 #include "exec_priv.h"
-#include "installer.h"
 #include "policy/text.h"
 
 /*
@@ -102,7 +101,7 @@ void step_stop(struct job *j)
 		return;
 	}
 	if (j->expired || local_state(j->x, l) != DOMAIN_RUNNING || ask_to_stop(j, l))
-		installer_end(j->x, l);
+		local_end(j->x, l);
 }
 
 void step_kill(struct job *j)
@@ -110,7 +109,7 @@ void step_kill(struct job *j)
 	struct local *l = local_get(j->x, j->op.guest);
 
 	if (l)
-		installer_end(j->x, l);
+		local_end(j->x, l);
 	else if (job_free_volumes(j))
 		job_report(j, "");
 }

@@ -1,11 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 ROOMS += setup
 setup.dir := agentd/setup
-setup.inner := address support
-setup.may := base proto policy client
+setup.may := base proto policy
 setup.pkg := glib-2.0 jansson libssl libcrypto libcpg libcmap
 setup.adapters := %
-setup.units := setup_conf setup_bridge setup_redact
+setup.units := setup_conf setup_bridge
 
 PROGRAMS += domus-setup
 domus-setup.main := agentd/setup/main.c
