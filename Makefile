@@ -71,7 +71,7 @@ endif
 .SUFFIXES:
 .PHONY: all product check check-all check-unit check-lab lab-rest unit unit-programs demo lint golden bench install clean deps FORCE
 
-RULES := $(wildcard policy/rules.mk storage/rules.mk storage/*/rules.mk hypervisor/rules.mk hypervisor/*/rules.mk hypervisor/*/*/rules.mk \
+RULES := $(wildcard policy/rules.mk storage/rules.mk storage/*/rules.mk storage/*/*/rules.mk hypervisor/rules.mk hypervisor/*/rules.mk hypervisor/*/*/rules.mk \
 	agentd/*/rules.mk agentd/*/*/rules.mk agentd/*/*/*/rules.mk tests/*/rules.mk packaging/rules.mk resource-agents/rules.mk)
 include $(RULES)
 DEMO ?= tests/lab/demo.py

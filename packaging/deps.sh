@@ -18,7 +18,7 @@ set -eu
 build="gcc libc6-dev make pkg-config python3 libglib2.0-dev libqb-dev libcpg-dev libquorum-dev
 	libvotequorum-dev libcmap-dev libcfg-dev libcorosync-common-dev libexpat1-dev libsqlite3-dev
 	libarchive-dev libjansson-dev libssl-dev libxml2-dev libdevmapper-dev libiscsi-dev pacemaker-dev libxen-dev bison flex scdoc
-	libmicrohttpd-dev libwslay-dev libpam0g-dev liboath-dev libcurl4-openssl-dev esbuild node-react node-react-dom node-xterm novnc"
+	libmicrohttpd-dev libwslay-dev libzstd-dev libpam0g-dev liboath-dev libcurl4-openssl-dev esbuild node-react node-react-dom node-xterm novnc"
 tests="libcmocka-dev clang-format clang-tidy flake8 mypy codespell shellcheck binutils openssl openssh-client openssh-server zsh chromium"
 # A Node.js from elsewhere has its own npm, and conflicts with Debian's.
 command -v npm >/dev/null || tests="$tests npm"

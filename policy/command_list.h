@@ -204,7 +204,7 @@ COMMAND(GUEST_INSTALL, guest_install, "guest-install", 6, "name from")
 /* ---- backups and saved memory ---- */
 
 /* people; text: the place, or "" for the usual one; ok: a full one */
-COMMAND(BACKUP_CREATE, backup_create, "backup-create", 6, "name text ok")
+COMMAND(BACKUP_CREATE, backup_create, "backup-create", 6, "name text ok job.compress")
 /* people; size: the minute of the day; no counts: no schedule */
 COMMAND(BACKUP_SCHEDULE, backup_schedule, "backup-schedule", 6,
 	"name text size daily weekly monthly keep_last hourly")
@@ -326,7 +326,7 @@ COMMAND(REPORT_REPOSITORY, report_repository, "report-repository", 9,
 COMMAND(BACKUP_JOB_SET, backup_job_set, "backup-job-set", 9,
 	"name job.repository job.guests job.except job.at job.every_min job.zone job.tz "
 	"job.keep_last job.hourly job.daily job.weekly job.monthly job.mib_per_s job.verify_days "
-	"job.disabled")
+	"job.disabled job.compress")
 COMMAND(BACKUP_JOB_DELETE, backup_job_delete, "backup-job-delete", 9, "name")
 /* people; ok: its verification, else its backups */
 COMMAND(BACKUP_JOB_RUN, backup_job_run, "backup-job-run", 9, "name ok")

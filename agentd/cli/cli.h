@@ -90,6 +90,7 @@ enum cli_option {
 	OPT_AS,
 	OPT_ONLY,
 	OPT_FULL,
+	OPT_COMPRESS,
 	OPT_WITH_MEMORY,
 	OPT_FORGET,
 	OPT_ADOPT,

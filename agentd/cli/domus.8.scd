@@ -697,7 +697,7 @@ See *domus-backup*(7).
 *repository adopt* _REPOSITORY_ [*--dry-run*], *repository delete* _REPOSITORY_
 	*adopt* takes over a former cluster's backups, so that retention applies to them. *delete* removes the repository from the cluster, and keeps its files.
 
-*backup create* _GUEST_ [*--to* _REPOSITORY_] [*--full*], *backup cancel* _GUEST_
+*backup create* _GUEST_ [*--to* _REPOSITORY_] [*--full*] [*--compress*], *backup cancel* _GUEST_
 	Back up a running or stopped guest, or cancel its backup.
 
 *backup job* list|show|set|run|verify|delete [_JOB_] [_KEY_=_VALUE_...] [*--to* _REPOSITORY_]
@@ -709,8 +709,8 @@ See *domus-backup*(7).
 *backup list* [_GUEST_] [*--in* _REPOSITORY_], *backup show* _GUEST_ [_ID_] [*--in* _REPOSITORY_]
 	List backups, or show one.
 
-*backup verify* _GUEST_ [_ID_] [*--in* _REPOSITORY_], *backup delete* _GUEST_ _ID_ [*--in* _REPOSITORY_]
-	Verify the checksums of a backup; delete a full backup with its incremental ones.
+*backup verify* _GUEST_ [_ID_] [*--in* _REPOSITORY_], *backup delete* _GUEST_ _ID_ [*--in* _REPOSITORY_] [*--force*]
+	Verify the checksums of a backup; delete a full backup with its incremental ones. That needs *--force* if the guest was stopped between two of them.
 
 *backup prune* [_GUEST_] [*--in* _REPOSITORY_] [*--dry-run*]
 	Delete what retention no longer keeps.

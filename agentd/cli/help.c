@@ -77,6 +77,7 @@ const struct cli_option_info cli_options[OPT_MAX] = {
 	[OPT_AS] = { "--as", "NEW", "restore as a new guest; with --only, to a new volume" },
 	[OPT_ONLY] = { "--only", "NAME", "one disk, such as disk1; of a job, one guest or node" },
 	[OPT_FULL] = { "--full", NULL, "a full backup; with repository check, verify all backup data" },
+	[OPT_COMPRESS] = { "--compress", NULL, "compress the backup with zstd" },
 	[OPT_WITH_MEMORY] = { "--with-memory", NULL, "include the guest's memory; the guest pauses meanwhile" },
 	[OPT_FORGET] = { "--forget", NULL, "with save, discard the saved memory instead" },
 	[OPT_ADOPT] = { "--adopt", NULL, "use the file's disks in place, as volumes" },

@@ -48,6 +48,7 @@ void api_backup_create(void *ctx, struct call *call)
 	struct command c = api_command(ctx, call, CMD_BACKUP_CREATE);
 
 	c.ok = call->params.full;
+	c.job.compress = call->params.compress;
 	order_to_place(ctx, call, &c);
 }
 

@@ -29,6 +29,7 @@ void api_backup_job_set(void *ctx, struct call *call)
 				     .monthly = (uint32_t)p->monthly,
 				     .mib_per_s = (uint32_t)p->size,
 				     .verify_days = (uint32_t)p->verify_days,
+				     .compress = p->compress,
 				     .disabled = p->disabled };
 	STRCPY(c.job.repository, p->repository);
 	STRCPY(c.job.guests, p->guests);
@@ -92,6 +93,7 @@ static void job_json(const struct model *m, const struct backup_job *job, int64_
 	jsonw_kv_u64(j, "hourly", job->hourly);
 	jsonw_kv_u64(j, "keep_last", job->keep_last);
 	jsonw_kv_u64(j, "mib_per_s", job->mib_per_s);
+	jsonw_kv_bool(j, "compress", job->compress);
 	jsonw_kv_u64(j, "monthly", job->monthly);
 	jsonw_kv_str(j, "name", job->name);
 	jsonw_kv_i64(j, "next_us", job->disabled ? 0 : backup_job_next(job, now_us));

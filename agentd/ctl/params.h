@@ -28,7 +28,7 @@ struct params {
 	uint64_t keep_last, hourly, daily, weekly, monthly, every_min, verify_days;
 	char repository[PARAMS_NAME_MAX], zone[PARAMS_NAME_MAX], guests[256], except[256], times[256];
 	char cpu[192];
-	bool read_only, disabled;
+	bool read_only, disabled, compress;
 	bool full;
 	char keys[96];
 	bool usage;

@@ -97,6 +97,7 @@ void backup_order(const struct exec *x, const struct guest *g, const struct gues
 {
 	_cleanup_(buf_free) struct buf definition = { 0 };
 	const struct model *m = x->conf.model;
+	const struct backup_job *job = backup_job_named(m, g->backups->job);
 	struct jsonw w = jsonw_begin(out);
 	struct id cluster = { 0 };
 	char id[ID_TEXT_SIZE];
@@ -122,6 +123,7 @@ void backup_order(const struct exec *x, const struct guest *g, const struct gues
 	configuration_origin_json(m, g, &w);
 	jsonw_kv_str(&w, "state", guest_state_text(g->state));
 	jsonw_kv_bool(&w, "scheduled", g->backups->scheduled);
+	jsonw_kv_bool(&w, "compressed", job ? job->compress : g->backups->compress);
 	model_json_facts(&w, &g->facts);
 	put_rules(m, g, &w);
 	put_disks(m, spec, paths, &w);

@@ -505,7 +505,7 @@ METHOD(MEMORY_SHARE, memory_share, "memory.share", OPERATE,
 METHOD(BACKUP_CREATE, backup_create, "backup.create", OPERATE,
        "path: a repository's name, or for root any directory. GUEST's key backups tells the "
        "outcome: see domus-backup(7)",
-       NEEDS(NAME, name), MAY(TEXT, path), MAY(BOOL, full), KEY)
+       NEEDS(NAME, name), MAY(TEXT, path), MAY(BOOL, full), MAY(BOOL, compress), KEY)
 METHOD(BACKUP_SCHEDULE, backup_schedule, "backup.schedule", OPERATE,
        "a backup each day at that minute of UTC, and how many are kept; none: no schedule",
        NEEDS(NAME, name), MAY(TEXT, path), COUNTS, MAY_NUMBER_AS("minute", at, 0, 1439),
@@ -570,7 +570,7 @@ METHOD(BACKUP_JOB_SET, backup_job_set, "backup.job.set", OPERATE,
        NEEDS(NAME, name), NEEDS(NAME, repository), NEEDS(TEXT, guests), MAY(TEXT, except),
        MAY_AS(TEXT, "at", times), MAY_NUMBER(every_min, 0, 1440), MAY(TEXT, zone), COUNTS,
        MAY_NUMBER_AS("mib_per_s", size, 0, 1000000), MAY_NUMBER(verify_days, 0, 1000),
-       MAY(BOOL, disabled), KEY)
+       MAY(BOOL, compress), MAY(BOOL, disabled), KEY)
 METHOD(BACKUP_JOB_DELETE, backup_job_delete, "backup.job.delete", OPERATE, "its backups stay",
        NEEDS(NAME, name), KEY)
 METHOD(BACKUP_JOB_RUN, backup_job_run, "backup.job.run", OPERATE,

@@ -12,7 +12,7 @@ BuildRequires: corosynclib-devel pacemaker-libs-devel
 BuildRequires: pkgconfig(devmapper) pkgconfig(expat) pkgconfig(glib-2.0) pkgconfig(jansson)
 BuildRequires: pkgconfig(libcrypt) pkgconfig(libiscsi) pkgconfig(libosinfo-1.0) pkgconfig(libqb)
 BuildRequires: pkgconfig(libarchive) pkgconfig(libssl) pkgconfig(libxml-2.0) pkgconfig(sqlite3)
-BuildRequires: pam-devel wslay-devel pkgconfig(libcurl) pkgconfig(libmicrohttpd) pkgconfig(liboath)
+BuildRequires: pam-devel wslay-devel pkgconfig(libcurl) pkgconfig(libmicrohttpd) pkgconfig(liboath) pkgconfig(libzstd)
 # Fedora has no React and no xterm.js: set NODE_LIBS, as docs/console.md says.
 BuildRequires: /usr/bin/esbuild novnc python3
 Requires: libarchive

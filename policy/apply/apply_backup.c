@@ -57,6 +57,7 @@ static void want(struct model *m, struct guest *g, const struct command *c, cons
 
 	b->wanted = m->index;
 	b->full = c->ok;
+	b->compress = c->job.compress;
 	b->scheduled = c->kind == CMD_BACKUP_DUE;
 	STRCPY(b->to, path);
 	STRCPY(b->job, job);
@@ -178,7 +179,7 @@ static void settle(const struct model *m, struct guest *g, bool again)
 		b->due_us = next_due(b, m->time_us);
 	b->wanted = 0;
 	b->job[0] = '\0';
-	b->scheduled = b->full = false;
+	b->scheduled = b->full = b->compress = false;
 	b->overdue = b->overdue && backup_is_overdue(g, m->time_us);
 }
 

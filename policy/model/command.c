@@ -140,6 +140,7 @@ static const struct field command_rows[] = {
 	ROW(122, ID, command, credential, .since = 9),
 	ROW(123, OPTION, command, web, .of = &web_record, .since = 9),
 	ROW(124, OPTION, command, job_spec, .of = &job_spec_record, .since = 9),
+	ROW(125, BOOL, command, job.compress, .since = 9),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

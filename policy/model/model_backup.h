@@ -56,6 +56,7 @@ struct backups {
 	/* Since level 9: */
 	uint32_t keep_last, hourly;
 	char job[MODEL_NAME_MAX]; /* of the request that stands; "": the guest's own schedule */
+	bool compress;            /* of that request */
 	/* It had a schedule below level 9, so its backups without a cluster's id are ours. */
 	bool inherited;
 	bool overdue;                   /* an alert has said so */
@@ -74,7 +75,7 @@ struct backup_job {
 	uint32_t keep_last, hourly, daily, weekly, monthly;
 	uint32_t mib_per_s;   /* of each backup; 0: no limit */
 	uint32_t verify_days; /* 0: never */
-	bool disabled;
+	bool disabled, compress;
 	int64_t verify_us;            /* when the next verification is due; 0: none is */
 	char damaged[MODEL_TEXT_MAX]; /* what the last one found */
 };

@@ -18,6 +18,7 @@ static const struct field former_rows[] = {
 static const struct record_type former_record = RECORD(former_name, former_rows);
 
 static const struct field backups_rows[] = {
+	ROW(23, BOOL, backups, compress, .since = 9),
 	ROW(1, U32, backups, daily, ALWAYS),
 	ROW(2, I64, backups, due_us, ALWAYS),
 	TEXT(3, backups, failed, ALWAYS),
@@ -45,6 +46,7 @@ const struct record_type backups_record = RECORD(backups, backups_rows);
 
 static const struct field backup_job_rows[] = {
 	TEXT(1, backup_job, at, ALWAYS),
+	ROW(19, BOOL, backup_job, compress, ALWAYS),
 	ROW(2, U32, backup_job, daily, ALWAYS),
 	TEXT(3, backup_job, damaged, ALWAYS),
 	ROW(4, BOOL, backup_job, disabled, ALWAYS),

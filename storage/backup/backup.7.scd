@@ -42,7 +42,13 @@ If *guest_agent* is on and the QEMU guest agent responds, the guest's file syste
 
 Windows counts that freeze as a full VSS backup, which breaks SQL Server's own differential backups. In the guest, set the DWORD _VssOption_ to 5 (copy only) in the registry key of the service "QEMU Guest Agent VSS Provider", as the answers of *guest install* do. Or run *domus guest set* _GUEST_ *backup_freeze=off*.
 
-A backup is incremental, based on the guest's previous backup in that repository, even after a migration. A disk is copied in full after a stop or a crash, when the disk is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Changed blocks (dirty bitmaps) are tracked for up to four backup targets per guest. A stopped guest always gets a full backup.
+A backup is incremental, based on the guest's previous backup in that repository. While the guest keeps running, also through a migration, Domus reads only the blocks that it has written. These dirty bitmaps exist for up to four backup targets per guest.
+
+After a stop or a crash, for a stopped guest, and under Xen, Domus reads the whole disk. It stores the blocks of 64 KiB whose checksums differ from the previous backup's. This also finds changes that were made outside Domus. It takes up to 416 MiB of the host's memory for each TiB of data.
+
+A disk is copied in full when it is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Without a bitmap it is also copied in full if the previous backup belongs to another guest or cluster, or if its chain is from an earlier release or has damaged checksums. Zeroes and holes take no space. Use *--full* for a backup that must not depend on older ones.
+
+*--compress*, or a job's *compress=yes*, compresses each block with zstd, which takes up to one CPU for each disk. A chain may mix compressed and uncompressed backups.
 
 Backups use copy-before-write: a block is backed up before the guest may overwrite it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s.
 
@@ -64,6 +70,9 @@ A migration, a start, a stop or any change of the guest's devices or volumes int
 *bandwidth*=_SIZE_
 	The limit per second for each backup, such as 50M. A node runs one scheduled backup at a time.
 
+*compress*=yes|no
+	The default is no.
+
 *verify*=_DAYS_*d*
 	The interval at which all backups of the job are verified. Damage raises the alert *backup-damaged*.
 
@@ -75,7 +84,7 @@ A new job runs immediately; changing a job does not run it. *backup job run* run
 
 A failed backup is retried after an hour. *domus status* shows an alarm from a failure until the next success, *backup cancel* or the end of the schedule. A backup that is 12 hours late has an alarm too, and raises the alert _backup-overdue_.
 
-*guest show --json* has the key *backups*: the schedule, *due_us* (the next run), *last* (the last backup's id), *last_in* (its repository) and *failed* (the last error). *wanted* is the number of the ledger entry that requested the running backup, which *to*, *full* and *scheduled* describe. *fulfilled* is that number for the last successful backup.
+*guest show --json* has the key *backups*: the schedule, *due_us* (the next run), *last* (the last backup's id), *last_in* (its repository) and *failed* (the last error). *wanted* is the number of the ledger entry that requested the running backup, which *to*, *full*, *compress* and *scheduled* describe. *fulfilled* is that number for the last successful backup.
 
 # RETENTION
 
@@ -194,6 +203,10 @@ _REPOSITORY_/_GUEST_/_ID_/ holds backup.json and one qcow2 file for each disk. _
 ```
 qemu-img convert -O raw REPOSITORY/web1/ID/disk0.qcow2 disk0.raw
 ```
+
+Compressed files need QEMU 5.1 or later.
+
+_DISK_.sums serves the next backup only; a restore does not need it. It has a key of 16 bytes, and a record for each block that the qcow2 file holds. A record is the block's number (8 bytes, big-endian) and its AES-128-GMAC with a nonce of zeroes (16 bytes, all 0 for a block of zeroes). Whoever knows the key and writes in the guest can hide a change from the comparison.
 
 A directory _ID_.partial is unfinished, and the next backup of that name removes it. So give each running cluster a repository of its own.
 

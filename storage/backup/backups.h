@@ -11,6 +11,7 @@
 
 #define SHELF_MANIFEST "backup.json"
 #define SHELF_PARTIAL  ".partial" /* behind the id of a backup that is being written or deleted */
+#define SHELF_SUMS     ".sums"    /* behind a disk's name: the checksums of its blocks */
 #define SHELF_VERSION  1
 #define SHELF_SUM_SIZE 65
 

@@ -3,6 +3,8 @@
 
 backup.ratio_qemu_img   a full backup of a running guest with random data, by `qemu-img convert` of that disk and `sync` of its copy
 backup.second_percent   the next backup, after the guest has overwritten 1 % in ten places
+backup.stopped_percent  a backup of the stopped guest, which compares all checksums
+restore.ratio_qemu_img  a restore of the full backup, by `qemu-img convert` of its file and `sync`; the file is not cached
 restore.golden_ratio    from `guest start` until the shell sees its card: a thin clone of a saved template, by a boot of that clone
 """
 
@@ -25,9 +27,10 @@ from clusterkit import Cluster  # noqa: E402
 from labkit import Lab, domus, wait_for  # noqa: E402
 from shellkit import Shell  # noqa: E402
 
-RUNS = int(os.environ.get("RUNS") or 3)
+RUNS = int(os.environ.get("RUNS") or 7)
 MIB = 1000
 RATIOS = {"backup.ratio_qemu_img": ("backup.full", "backup.qemu_img", 1), "backup.second_percent": ("backup.second", "backup.full", 100),
+          "restore.ratio_qemu_img": ("restore.full", "restore.qemu_img", 1), "backup.stopped_percent": ("backup.stopped", "backup.full", 100),
           "restore.golden_ratio": ("restore.golden", "restore.boot", 1)}
 Times = dict[str, list[float]]
 
@@ -38,14 +41,34 @@ def timed(deed: Callable[[], object]) -> float:
     return (time.monotonic() - began) * 1000
 
 
+def timed_cold(guest: Kept, deed: Callable[[], object]) -> float:
+    os.sync()
+    for path in [*guest.place.glob("*/*/*.qcow2"), guest.cluster.disk(guest.name)]:
+        with path.open() as file:
+            os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    return timed(deed)
+
+
+def convert(guest: Kept, *arguments: object) -> float:
+    copy = guest.place / "copy"
+    took = timed_cold(guest, lambda: subprocess.run(["sh", "-c", 'qemu-img convert "$@" "$0" && sync "$0"', copy, *arguments], check=True))
+    copy.unlink()
+    return took
+
+
+def restores(guest: Kept, found: Times) -> None:
+    [file] = guest.place.glob("*/*/disk0.qcow2")
+    found["restore.qemu_img"].append(convert(guest, "-f", "qcow2", "-O", "raw", file))
+    found["restore.full"].append(timed_cold(guest, lambda: guest.backup("restore", "--as", "twin")))
+    guest.cluster.ask("guest", "delete", "twin", "--disks", "--yes")
+
+
 def backups(guest: Kept, found: Times) -> None:
     """Both read the disk past the host's cache."""
-    copy = guest.place / "copy"
-    peer = ["sh", "-c", 'qemu-img convert -U -T none -f raw -O qcow2 "$0" "$1" && sync "$1"', guest.cluster.disk(guest.name), copy]
     order = (guest.cluster.node("n1"), "backup", "create", guest.name, "--to", str(guest.place))
-    found["backup.qemu_img"].append(timed(lambda: subprocess.run(peer, check=True)))
-    copy.unlink()
-    found["backup.full"].append(timed(lambda: domus(*order, timeout=120)))
+    found["backup.qemu_img"].append(convert(guest, "-U", "-T", "none", "-f", "raw", "-O", "qcow2", guest.cluster.disk(guest.name)))
+    found["backup.full"].append(timed_cold(guest, lambda: domus(*order, timeout=120)))
+    restores(guest, found)
     guest(f"for i in $(seq 0 9); do dd if=/dev/vda of=/dev/vda bs=1M count={MIB // 1000} seek=$((i * {MIB // 10} + 9)) conv=fsync; done")
     found["backup.second"].append(timed(lambda: domus(*order)))
     guest.backup("delete", guest.backup("show")["full"])
@@ -67,6 +90,8 @@ def measure(cluster: Cluster) -> Times:
     for _ in range(RUNS):
         backups(base, found)
     base.do("save")
+    base.backup("create")
+    found["backup.stopped"] = [timed_cold(base, lambda: base.backup("create")) for _ in range(RUNS)]
     base.do("nic add", "br0")
     for number in range(RUNS):
         clone = Shell(cluster, f"clone{number}")

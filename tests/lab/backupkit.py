@@ -6,6 +6,7 @@ from __future__ import annotations
 import os
 import signal
 import subprocess
+from pathlib import Path
 
 from clusterkit import Cluster, cmdline
 from labkit import wait_for
@@ -32,8 +33,11 @@ class Kept(Shell):
             os.fsync(disk.fileno())
         self.create(**wishes)
         if wishes.get("guest_agent"):
-            self(f"({AGENT}) 2>/dev/null & true")
-            cluster.wait_guest(name, ready=True)
+            self.start_agent()
+
+    def start_agent(self) -> None:
+        self(f"({AGENT}) 2>/dev/null & true")
+        self.cluster.wait_guest(self.name, ready=True)
 
     def backup(self, verb: str, *words: str) -> dict | list:
         """`domus backup VERB` of this guest in its place."""
@@ -71,6 +75,10 @@ class Kept(Shell):
         """The processes of a program on the guest's node."""
         return sorted(pid for pid in self.cluster.node(self.do("show")["node"]).processes() if program in cmdline(pid))
 
+    def keepers(self, name: str) -> list[int]:
+        """Those processes of domus-keep that have this name."""
+        return [pid for pid in self.helpers("domus-keep") if Path(f"/proc/{pid}/comm").read_text().strip() == name]
+
     def freezing(self, *words: str) -> None:
         """Begins a backup, which then waits for the guest's agent."""
         self("touch /slow; : >/said")
@@ -80,7 +88,7 @@ class Kept(Shell):
     def hanging(self, *words: str) -> int:
         """Begins a backup whose place takes nothing after the backup's moment. Returns the stopped writer."""
         self.freezing(*words)
-        writer = self.helpers("qemu-nbd")[0]
+        writer = self.keepers("backup-writer")[0]
         os.kill(writer, signal.SIGSTOP)
         self.until("rm -f /slow; cat /said", "freeze\nthaw")
         return writer

@@ -98,6 +98,12 @@ def bare_guest(name: str, *volumes: str, **wishes: object) -> str:
     return json.dumps({"name": name, "memory_mib": 32, "vnc": False, "disks": disks, **wishes})
 
 
+def end_chains(directory: Path) -> None:
+    """The next backup of each stopped guest is a full one, which retention judges by itself."""
+    for path in directory.glob("*/*[0-9]/*.sums"):
+        path.unlink()
+
+
 def age_backups(directory: Path, hours: float) -> None:
     """Moves the clock, as retention sees it."""
     for path in directory.glob("*/*/backup.json"):

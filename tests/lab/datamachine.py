@@ -19,7 +19,7 @@ from hypothesis import HealthCheck, Phase, Verbosity, seed, settings, strategies
 from hypothesis.stateful import RuleBasedStateMachine, rule, run_state_machine_as_test
 
 from clusterkit import Cluster
-from datakit import EMPTY, Disks, age_backups, bare_guest, volumes_of
+from datakit import EMPTY, Disks, age_backups, bare_guest, end_chains, volumes_of
 from labkit import DomusFailed, domus, wait_for
 from taskkit import await_none, begin, strike
 
@@ -51,6 +51,7 @@ class Backup:
     markers: list[str]
     scheduled: bool
     time_us: int
+    full: str
 
 
 @dataclass
@@ -154,7 +155,21 @@ class Operator:
             manifest = json.loads(path.read_text())
             if manifest["id"] not in self.backups:
                 self.backups[manifest["id"]] = Backup(manifest["guest"], manifest["definition"]["uuid"], list(self.guests[manifest["guest"]].markers),
-                                                      manifest["scheduled"], manifest["time_us"])
+                                                      manifest["scheduled"], manifest["time_us"], manifest["full"])
+                self.compare_backup(path.parent, manifest)
+
+    def compare_backup(self, directory, manifest) -> None:
+        """These guests write nothing, so each disk still is as it was."""
+        self.await_rest()
+        for disk in manifest["disks"]:
+            file = self.disks.file(f"{disk['pool']}/{disk['volume']}")
+            if subprocess.run(["qemu-img", "compare", "-qU", "-f", file.suffix[1:], file, directory / f"{disk['name']}.qcow2"]).returncode:
+                raise Lost(f"{directory} differs from {file}")
+
+    def delete_chain(self, full: str) -> None:
+        words = ("backup", "delete", self.backups[full].directory, full, "--in", "/srv/backup")
+        if self.run(*words) or self.run(*words, "--force"):
+            self.backups = {key: backup for key, backup in self.backups.items() if backup.full != full}
 
     def backups_of(self, uuid: str) -> list[str]:
         return sorted(key for key, backup in self.backups.items() if backup.uuid == uuid)
@@ -369,10 +384,9 @@ class Operator:
     @step(which=pick)
     def back_up(self, which):
         name = choose(self.guests, which)
-        oldest = min(self.backups, default="")
-        if len(self.backups) >= LIMIT["backups"] and self.run("backup", "delete", self.backups[oldest].directory, oldest, "--in", "/srv/backup"):
-            del self.backups[oldest]
-        done = self.run("backup", "create", name, "--to", "/srv/backup")
+        if len(self.backups) >= LIMIT["backups"]:
+            self.delete_chain(min(self.backups))
+        done = self.run_beside(name, which % 7 == 2, "backup", "create", name, "--to", "/srv/backup", *["--compress"] * (which % 7 < 2))
         self.new_backups()
         return done
 
@@ -380,6 +394,8 @@ class Operator:
     def back_up_by_schedule(self, which):
         """A first schedule makes a backup at once, and retention follows it. Its daily time is far from now."""
         name = choose(self.guests, which)
+        if which % 7 < 4:
+            end_chains(self.place)
         self.run("backup", "schedule", name, "off")
         at = time.strftime("at=%H:%M", time.gmtime(time.time() + 43200))
         order = self.run("backup", "schedule", name, f"daily={DAILY}", at, "--to", "/srv/backup")

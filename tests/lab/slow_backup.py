@@ -42,7 +42,7 @@ def test_hanging_place(guest: Kept) -> None:
 
 
 def test_helpers_end(guest: Kept) -> None:
-    ends = (lambda writer: os.kill(writer, signal.SIGKILL), lambda _: os.kill(guest.helpers("domus-keep")[-1], signal.SIGKILL), lambda _: guest.backup("cancel"))
+    ends = (lambda writer: os.kill(writer, signal.SIGKILL), lambda _: os.kill(guest.keepers("domus-keep")[-1], signal.SIGKILL), lambda _: guest.backup("cancel"))
     for number, end in enumerate(ends):
         last = guest.outcome()["last"]
         guest.write(10 + number)
@@ -106,7 +106,7 @@ def test_one_moment_on_all_kinds_of_disks(cluster: Cluster) -> None:
 def test_node_is_lost(cluster: Cluster, guest: Kept) -> None:
     guest.hanging()
     domus(cluster.node("n2"), "node", "fence", "n1", "--yes")
-    assert not guest.outcome()["failed"] and guest.compare() == [False]
+    assert not guest.outcome()["failed"] and guest.compare() == [True]
     restored(guest)
 
 
@@ -114,7 +114,7 @@ def test_firmware_and_a_new_cluster(cluster: Cluster, make_lab: Callable[..., La
     guest = Kept(cluster, "firm", firmware="uefi", tpm=True, memory_mib=256)
     assert guest.again() == [False, False, False]
     guest.write(1)
-    assert guest.again() == [True, True, False]
+    assert guest.again() == [True, True, True]
     guest.do("destroy")
     fresh = Cluster(make_lab(3))
     fresh.form()

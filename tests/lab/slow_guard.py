@@ -172,7 +172,7 @@ def test_a_freeze_kills_a_backup_and_the_guests_file_systems_thaw(unwatched):
     cluster = unwatched
     guest, n1 = Kept(cluster, "kept", guest_agent=True), cluster.node("n1")
     guest.freezing()
-    tools = guest.helpers("domus-keep") + guest.helpers("qemu-nbd")
+    tools = guest.helpers("domus-keep")
     cut_all(cluster)
     assert tools and not set(tools) & set(n1.processes())
     cluster.repair()

@@ -58,7 +58,7 @@ def test_a_life_of_backups(cluster: Cluster) -> None:
     assert "deleted together" in str(refusal(lambda: guest.backup("delete", guest.backup("show")["id"])))
 
     guest.do("destroy")
-    assert guest.again() == [False, False]
+    assert guest.again("--full") == [False, False]
     guest.backup("restore", first["id"], "--only", "disk0")
     assert [volume["name"] for volume in guest.do("show")["volumes"]] == ["kept", "kept-disk1"]
     assert same(cluster.disk("kept").read_bytes(), oldest) and not same(cluster.disk("kept-replaced").read_bytes(), oldest)
@@ -80,3 +80,47 @@ def test_a_life_of_backups(cluster: Cluster) -> None:
     assert cluster.ask("backup", "schedule", "kept").items() >= {"daily": 1, "weekly": 2, "minute": 150}.items()
     cluster.ask("backup", "create", "kept", "--to", str(cluster.lab.folder))
     assert "choose with --in" in str(refusal(lambda: cluster.ask("backup", "restore", "kept")))
+
+
+def overwrite(guest: Kept, at: int, data: bytes) -> None:
+    with guest.cluster.disk(guest.name).open("r+b") as disk:
+        disk.seek(at)
+        disk.write(data)
+
+
+def stored_kib(guest: Kept) -> int:
+    """Without the five clusters that each small file has."""
+    return (guest.backup("show")["disks"][0]["file_bytes"] >> 10) - 5 * 64
+
+
+def test_a_stop_costs_only_the_changed_blocks(cluster: Cluster) -> None:
+    guest = Kept(cluster, "stops", guest_agent=True)
+    guest.again()
+    full, original = guest.backup("show")["id"], cluster.disk("stops").read_bytes()
+    guest.write(1)
+    assert guest.again() == [True]
+    guest.write(2, source="zero")
+    guest.do("destroy")
+    overwrite(guest, 1 << 16, original[1 << 16:2 << 16])
+    assert guest.again() == [True] and stored_kib(guest) == 64
+
+    overwrite(guest, 1 << 20, b"compressible" * 100_000)
+    guest.do("start")
+    guest.until("echo up", "up")
+    guest.start_agent()
+    before = cluster.disk("stops").read_bytes()
+    writer = guest.hanging("--compress")
+    guest("dd if=/dev/urandom of=/dev/vda bs=64k count=1 seek=127 conv=fsync 2>/dev/null & true")
+    guest.until("awk '{ print ($2 > 0) }' /sys/block/vda/inflight", "1")
+    os.kill(writer, signal.SIGCONT)
+    assert not guest.outcome()["failed"] and same(guest.stored(), before) and stored_kib(guest) == 64
+    guest.backup("restore", "--only", "disk0", "--as", "unpacked")
+    assert same(cluster.disk("unpacked").read_bytes(), before)
+
+    guest.do("destroy")
+    assert guest.again() == [True]
+    os.truncate(guest.place / "stops" / full / "disk0.sums", 16)
+    assert guest.again() == [False]
+    assert "--force" in refusal(lambda: guest.backup("delete", full)).text
+    guest.backup("delete", full, "--force")
+    assert len(guest.backup("list")) == 1

@@ -16,7 +16,7 @@ import pytest
 
 from alertkit import Inbox
 from clusterkit import REFUSED, refusal
-from datakit import Disks, age_backups, bare_guest
+from datakit import Disks, age_backups, bare_guest, end_chains
 from labkit import PYTHON, domus, wait_for
 from recoverykit import create_repository, say
 
@@ -96,13 +96,17 @@ def test_a_job_and_its_retention(cluster, nas):
     for name in ("job-a", "job-b", "uncovered"):
         make(cluster, name)
     cluster.ask("backup", "create", "job-a", "--to", "nas")
-    cluster.ask("backup", "job", "set", "night", "guests=job-*,tier=mail", "last=2", "every=4h", "zone=Europe/Berlin", "bandwidth=50M", "verify=7d")
+    end_chains(nas)
+    cluster.ask("backup", "job", "set", "night", "guests=job-*,tier=mail", "last=2", "every=4h", "zone=Europe/Berlin", "bandwidth=50M", "verify=7d",
+                "compress=yes")
     wait_for(lambda: (len(ids(cluster, "job-a")), len(ids(cluster, "job-b"))) == (2, 1), 30, "the job makes no first backups", 0.2)
     assert "uncovered" in cluster.ask("status")["without_backups"]
     cluster.ask("guest", "fact", "uncovered", "tier=mail")
     assert "uncovered" not in cluster.ask("status")["without_backups"]
     for _ in range(3):
+        end_chains(nas)
         cluster.ask("backup", "job", "run", "night")
+    assert [backup["compressed"] for backup in cluster.ask("backup", "list", "job-a")] == [True] * 4 + [False]
     *by_job, by_hand = ids(cluster, "job-a")
     assert len(by_job) == 4 and not cluster.ask("backup", "prune", "job-a", "--dry-run")
 

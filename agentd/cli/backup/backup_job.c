@@ -65,12 +65,20 @@ static bool read_mib(const char *value, json_t **ret)
 	return true;
 }
 
+static bool read_flag(const char *value, json_t **ret)
+{
+	bool yes = !strcmp(value, "yes") || !strcmp(value, "true") || !strcmp(value, "on");
+
+	*ret = json_boolean(yes);
+	return yes || !strcmp(value, "no") || !strcmp(value, "false") || !strcmp(value, "off");
+}
+
 static bool read_enabled(const char *value, json_t **ret)
 {
-	bool no = !strcmp(value, "no") || !strcmp(value, "false");
+	bool good = read_flag(value, ret);
 
-	*ret = json_boolean(no);
-	return no || !strcmp(value, "yes") || !strcmp(value, "true");
+	*ret = json_boolean(json_is_false(*ret));
+	return good;
 }
 
 static const struct setting {
@@ -85,6 +93,7 @@ static const struct setting {
 	{ "every", "every_min", read_minutes, "min", "4h, 30min or off" },
 	{ "zone", "zone", read_text, NULL, "" },
 	{ "bandwidth", "mib_per_s", read_mib, "M", "at least 1M, such as 50M; or off" },
+	{ "compress", "compress", read_flag, NULL, "yes or no" },
 	{ "verify", "verify_days", read_days, "d", "whole days, such as 7d; or off" },
 	{ "enabled", "disabled", read_enabled, NULL, "yes or no" },
 };
@@ -107,8 +116,8 @@ int backup_job_take(struct cli *cli, const char *word, json_t *job)
 	return cli_error(
 		cli, EXIT_USAGE,
 		"backup job: cannot read %s; the keys are guests, except, at, every, zone, "
-		"bandwidth, verify, enabled, and the counts last, hourly, daily, weekly and "
-		"monthly",
+		"bandwidth, compress, verify, enabled, and the counts last, hourly, daily, "
+		"weekly and monthly",
 		word);
 }
 
@@ -118,6 +127,8 @@ static json_t *word_of(const struct setting *s, const json_t *job)
 
 	if (s->read == read_enabled)
 		return json_sprintf("enabled=%s", cli_bool(job, s->key) ? "no" : "yes");
+	if (s->read == read_flag)
+		return cli_bool(job, s->key) ? json_sprintf("%s=yes", s->word) : NULL;
 	if (!s->unit)
 		return *cli_str(job, s->key) ? json_sprintf("%s=%s", s->word, cli_str(job, s->key))
 					     : NULL;

@@ -114,8 +114,8 @@ void backup_print_rules(struct cli *cli, const json_t *backup)
 
 static void print_disks(struct cli *cli, const json_t *backup)
 {
-	struct text_table t = text_table((const char *const[]){ "DISK", "VOLUME", "SIZE", "STORED",
-								"INCREMENTAL TO", NULL });
+	struct text_table t = text_table((const char *const[]){
+		"DISK", "VOLUME", "SIZE", "STORED", "COMPRESSION", "INCREMENTAL TO", NULL });
 	const json_t *disk;
 	size_t i;
 
@@ -124,6 +124,7 @@ static void print_disks(struct cli *cli, const json_t *backup)
 		text_cellf(&t, "%s/%s", cli_str(disk, "pool"), cli_str(disk, "volume"));
 		bytes_cell(&t, (uint64_t)cli_int(disk, "size"));
 		bytes_cell(&t, (uint64_t)cli_int(disk, "file_bytes"));
+		text_cell(&t, cli_bool(backup, "compressed") ? "zstd" : NULL);
 		text_cell(&t, cli_bool(disk, "changes") ? cli_str(backup, "parent") : NULL);
 	}
 	text_table_print(&t, cli->io->out);
@@ -169,6 +170,26 @@ static bool has_full(const struct backup_view *view)
 	return full && full != view->chosen && is_beside(full, view->chosen);
 }
 
+/* Earlier releases made a full backup after each stop. Their scripts expect it to outlast the one before. */
+static int check_dependents(struct cli *cli, const struct backup_view *view)
+{
+	const char *id = cli_str(view->chosen, "id");
+	const json_t *other;
+	size_t i;
+
+	json_array_foreach(view->list, i, other)
+		if (other != view->chosen && is_beside(other, view->chosen) &&
+		    cli_bool(other, "compared") && !strcmp(cli_str(other, "full"), id) &&
+		    !cli_flag(cli, OPT_FORCE))
+			return cli_error(cli, EXIT_REFUSED,
+					 "backup delete: the later backup %s needs %s; add --force "
+					 "to delete "
+					 "the whole chain, after `domus backup create %s --full` "
+					 "if you need a current backup",
+					 cli_str(other, "id"), id, cli->args[0]);
+	return 0;
+}
+
 int backup_delete(struct cli *cli)
 {
 	_cleanup_(backup_view_clear) struct backup_view view = { 0 };
@@ -185,10 +206,11 @@ int backup_delete(struct cli *cli)
 			"backup delete: %s is incremental, and is deleted together with its "
 			"full backup %s",
 			cli_str(backup, "id"), cli_str(backup, "full"));
-	ret = backup_act(cli, &view, backup, "delete",
-			 json_pack("{s:s, s:s}", "guest", cli_str(backup, "directory"), "backup",
-				   cli_str(backup, "id")),
-			 &outcome);
+	ret = check_dependents(cli, &view)
+		      ?: backup_act(cli, &view, backup, "delete",
+				    json_pack("{s:s, s:s}", "guest", cli_str(backup, "directory"),
+					      "backup", cli_str(backup, "id")),
+				    &outcome);
 	if (ret || backup_json(cli, backup))
 		return ret;
 	json_array_foreach(view.list, i, other)

@@ -82,6 +82,8 @@ static int run_create(struct cli *cli)
 	int ret;
 
 	json_object_set_new(params, "full", json_boolean(cli_flag(cli, OPT_FULL)));
+	if (cli_flag(cli, OPT_COMPRESS))
+		json_object_set(params, "compress", json_true());
 	if (cli_flag(cli, OPT_NO_WAIT))
 		return cli_order(cli, METHOD_BACKUP_CREATE, params, "requested the backup");
 	made_hold_for_cancel(cli);
@@ -214,7 +216,7 @@ static int run_schedule(struct cli *cli)
 }
 
 const struct cli_verb cli_backup_verbs[] = {
-	{ "create", "GUEST", 1, 1, OPT(TO) | OPT(FULL) | OPT(NO_WAIT),
+	{ "create", "GUEST", 1, 1, OPT(TO) | OPT(FULL) | OPT(COMPRESS) | OPT(NO_WAIT),
 	  "back up a guest, also while it runs", run_create, 0 },
 	{ "cancel", "GUEST", 1, 1, 0, "cancel a running or failed backup", run_cancel, 0 },
 	{ "schedule", "GUEST [KEY=VALUE...]", 1, 7, OPT(TO),
@@ -240,7 +242,7 @@ const struct cli_verb cli_backup_verbs[] = {
 	  0 },
 	{ "prune", "[GUEST]", 0, 1, OPT(IN) | OPT(DRY_RUN), "delete what retention no longer keeps",
 	  backup_prune, 0 },
-	{ "delete", "GUEST ID", 2, 2, OPT(IN), "delete a full backup with its incremental ones",
-	  backup_delete, 0 },
+	{ "delete", "GUEST ID", 2, 2, OPT(IN) | OPT(FORCE),
+	  "delete a full backup with its incremental ones", backup_delete, 0 },
 	{ 0 }
 };

@@ -322,12 +322,14 @@ ROUTE(COMMAND, GET, "/backups", "backup list", BACKUP_LIST, "[Backup]",
 ROUTE(COMMAND, POST, "/backups/prune", "backup prune", BACKUP_PRUNE, "Backups", .list = "backups",
       PLAN("backup prune --dry-run", "Backups"), TAKES(MAY_ARG(NAME, guest), REPOSITORY(in)))
 ROUTE(COMMAND, POST, "/guests/{name}/backups", "backup create", BACKUP_CREATE, "GuestBackups",
-      WAITS, TAKES(A_GUEST, REPOSITORY(to), OPTION(BOOL, full, "a full backup")))
+      WAITS,
+      TAKES(A_GUEST, REPOSITORY(to), OPTION(BOOL, full, "a full backup"), OPTION(BOOL, compress)))
 ROUTE(METHOD, POST, "/guests/{name}/backups/cancel", "backup cancel", BACKUP_CANCEL, "Done")
 ROUTE(COMMAND, GET, "/guests/{name}/backups/{id}", "backup show", BACKUP_LIST, "Backup",
       TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in)))
 ROUTE(COMMAND, DELETE, "/guests/{name}/backups/{id}", "backup delete", BACKUP_DELETE, "Backup",
-      TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in)))
+      TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in),
+	    OPTION(BOOL, force, "delete the later backups of its chain too")))
 ROUTE(COMMAND, POST, "/guests/{name}/backups/{id}/verify", "backup verify", BACKUP_VERIFY, "Backup",
       TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in)))
 ROUTE(BROWSE, GET, "/guests/{name}/backups/{id}/files", "backup files", BACKUP_FILES,

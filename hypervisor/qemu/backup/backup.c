@@ -26,23 +26,51 @@ static void begin_manifest(struct keep *k)
 			    json_loads(jsonr_str(k->order, "definition"), 0, NULL));
 }
 
+/* The arguments by which qemu-img opens a disk. @secret stays empty if it needs none. */
+static void describe(const json_t *disk, struct buf *source, struct buf *secret)
+{
+	struct net_disk net;
+
+	buf_printf(source, "driver=%s,", jsonr_str(disk, "format"));
+	if (net_disk_in(jsonr_str(disk, "path"), &net)) {
+		net_disk_options(&net, "secret", source);
+		net_disk_object(&net, "secret", secret);
+	} else {
+		buf_str(source, "file.filename=");
+		qemu_put_value(source, jsonr_str(disk, "path"));
+	}
+}
+
+/* A device or a server's disk may be larger than the ledger knows. A warning may precede the answer. */
+static bool measure(struct keep *k, json_t *disk)
+{
+	_cleanup_(buf_free) struct buf source = { 0 }, secret = { 0 };
+	json_auto_t *answer = NULL;
+	struct words output;
+
+	describe(disk, &source, &secret);
+	if (!RUN(k, &output, "qemu-img", "measure", "-O", "raw", "--output=json", "--image-opts",
+		 buf_cstr(&source), secret.len ? "--object" : NULL, buf_cstr(&secret)))
+		return false;
+	answer = json_loads(strchrnul(output.text, '{'), JSON_DISABLE_EOF_CHECK, NULL);
+	return json_object_set(disk, "size", json_object_get(answer, "fully-allocated")) == 0 ||
+	       keep_fail(k, "qemu-img does not tell the size of %s", jsonr_str(disk, "name"));
+}
+
 static bool convert(struct keep *k, const json_t *disk)
 {
 	_cleanup_(buf_free) struct buf source = { 0 }, secret = { 0 };
-	struct net_disk net;
+	int socket = server_start(k, disk);
+	bool good;
 
-	buf_printf(&source, "driver=%s,", jsonr_str(disk, "format"));
-	if (net_disk_in(jsonr_str(disk, "path"), &net)) {
-		net_disk_options(&net, "secret", &source);
-		net_disk_object(&net, "secret", &secret);
-	} else {
-		buf_str(&source, "file.filename=");
-		qemu_put_value(&source, jsonr_str(disk, "path"));
-	}
-	return RUN(k, "qemu-img", "convert", "-O", "qcow2", "-r",
+	describe(disk, &source, &secret);
+	good = socket >= 0 && fcntl(socket, F_SETFD, 0) == 0 &&
+	       RUN(k, NULL, "qemu-img", "convert", "-n", "--target-is-zero", "-r",
 		   FMT("%uM", (unsigned)jsonr_u64(k->order, "mib_per_s")), "--image-opts",
-		   buf_cstr(&source), place_file(k, disk).text, secret.len ? "--object" : NULL,
-		   buf_cstr(&secret));
+		   buf_cstr(&source), "--target-image-opts",
+		   FMT("driver=nbd,server.type=fd,server.str=%d", socket),
+		   secret.len ? "--object" : NULL, buf_cstr(&secret));
+	return servers_end(k, good);
 }
 
 /* A snapshot that overflows fails every later read, but one that is under way may return newer data. */
@@ -60,9 +88,12 @@ static bool read_again(struct keep *k)
 
 static bool copy_stopped(struct keep *k)
 {
-	bool good = keep_apart(k, place_prepare);
 	struct err first;
+	bool good = true;
 
+	each_disk(disk, k)
+		good = good && measure(k, disk);
+	good = good && keep_apart(k, place_prepare);
 	each_disk(disk, k)
 		good = good && convert(k, disk);
 	if (!*jsonr_str(k->order, "if_unreadable") || keep_wait(k, -1, 1) < 0)

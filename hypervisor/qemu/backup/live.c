@@ -98,11 +98,20 @@ static bool add_bitmap(struct keep *k, const char *node, const char *name)
 		   "granularity", CLUSTER);
 }
 
+static bool add_file(struct keep *k, const json_t *disk, const char *node)
+{
+	int socket = server_start(k, disk);
+
+	return socket >= 0 && monitor_give(k, node, socket) &&
+	       QMP(k, "blockdev-add", "{s:s, s:s, s:{s:s, s:s}}", "driver", "nbd", "node-name",
+		   node, "server", "type", "fd", "str", node);
+}
+
 static bool prepare(struct keep *k, const json_t *disk, json_t *tops)
 {
 	uint64_t slot = jsonr_u64(disk, "slot");
 
-	if (!server_start(k, disk, NODE(OURS "file", disk)) ||
+	if (!add_file(k, disk, NODE(OURS "file", disk)) ||
 	    (!is_tpm(disk) && !HAS(disk, "medium") &&
 	     !add_bitmap(k, NODE("disk", disk), NEW_BITMAP(k))))
 		return false;
@@ -159,7 +168,7 @@ static bool add_job(struct keep *k, const json_t *disk, json_t *actions)
 	    !QMP(k, "blockdev-add", "{s:s, s:s, s:s}", "driver", "snapshot-access", "node-name",
 		 view.text, "file", NODE(OURS "filter", disk)))
 		return false;
-	if (!HAS(disk, "changes"))
+	if (!HAS(disk, "bitmap"))
 		return true;
 	json_object_update_new(job,
 			       json_pack("{s:s, s:s}", "sync", "incremental", "bitmap", "changes"));

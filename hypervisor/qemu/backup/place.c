@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A new backup on its shelf. It gets its name when all of it is on the disk. All but place_file run by keep_apart. */
+ * A new backup on its shelf. It gets its name when all of it is on the disk. All that touches it runs by keep_apart. */
 #include "worker.h"
 
+#include "backup/catalog.h"
 #include "backup/request.h"
 #include "backup/backups.h"
 
@@ -22,9 +23,14 @@ static struct words partial(const struct keep *k)
 	return keep_words("%s/%s" SHELF_PARTIAL, shelf_path(k).text, jsonr_str(k->manifest, "id"));
 }
 
-struct words place_file(const struct keep *k, const json_t *disk)
+struct words place_file(const struct keep *k, const json_t *disk, const char *suffix)
 {
-	return keep_words("%s/%s.qcow2", partial(k).text, jsonr_str(disk, "name"));
+	return keep_words("%s/%s%s", partial(k).text, jsonr_str(disk, "name"), suffix);
+}
+
+struct words place_sums(const struct keep *k, const char *id, const json_t *disk)
+{
+	return keep_words("%s/%s/%s" SHELF_SUMS, shelf_path(k).text, id, jsonr_str(disk, "name"));
 }
 
 static int open_shelf(const struct keep *k)
@@ -48,11 +54,53 @@ static bool may_follow(const struct keep *k, const json_t *list, const json_t *l
 		      jsonr_str(last, "full"));
 }
 
+static const json_t *disk_in(const json_t *backup, const json_t *disk)
+{
+	return shelf_find(json_object_get(backup, "disks"), "name", jsonr_str(disk, "name"));
+}
+
+/* A chain is deleted as a whole, so it has one owner. */
+static bool has_same_owner(const json_t *one, const json_t *other)
+{
+	return !strcmp(catalog_uuid(one), catalog_uuid(other)) &&
+	       !strcmp(jsonr_str(one, "cluster_id"), jsonr_str(other, "cluster_id"));
+}
+
+/* The ids of @backup and of those that @disk needs in it, the oldest first. NULL: one lacks intact checksums. */
+static json_t *chain_with_sums(const struct keep *k, const json_t *list, const json_t *backup,
+			       const json_t *disk)
+{
+	json_auto_t *ids = json_array();
+	char sum[SHELF_SUM_SIZE];
+
+	for (; backup; backup = shelf_find(list, "id", jsonr_str(backup, "parent"))) {
+		if (shelf_sum(AT_FDCWD, place_sums(k, jsonr_str(backup, "id"), disk).text, false,
+			      sum, NULL) < 0 ||
+		    strcmp(sum, jsonr_str(disk_in(backup, disk), "sums_sha256")) != 0)
+			break;
+		json_array_insert(ids, 0, json_object_get(backup, "id"));
+		if (!HAS(disk_in(backup, disk), "changes"))
+			return json_incref(ids);
+	}
+	return NULL;
+}
+
+/* False: there is no way to find what has changed since @last. */
+static bool choose_method(const struct keep *k, const json_t *list, const json_t *last,
+			  json_t *disk)
+{
+	if (HAS(jsonr_object(disk, "since"), jsonr_str(last, "id")))
+		return json_object_set(disk, "bitmap", json_true()) == 0;
+	return has_same_owner(last, k->manifest) &&
+	       json_object_set_new(disk, "compare", chain_with_sums(k, list, last, disk)) == 0;
+}
+
 bool place_prepare(struct keep *k)
 {
 	const char *mark = jsonr_str(k->order, "mark");
 	json_auto_t *list = NULL;
 	const json_t *last;
+	bool any_bitmap = false;
 	int shelf;
 
 	if (*mark && request_check_mark(jsonr_str(k->order, "place"), mark, &k->err) < 0)
@@ -64,20 +112,21 @@ bool place_prepare(struct keep *k)
 	list = shelf_list(shelf);
 	last = json_array_get(list, 0);
 	each_disk(disk, k) {
-		const json_t *old =
-			shelf_find(json_object_get(last, "disks"), "name", jsonr_str(disk, "name"));
 		bool changes =
 			may_follow(k, list, last) &&
-			HAS(jsonr_object(disk, "since"), jsonr_str(last, "id")) &&
-			jsonr_u64(old, "size") == jsonr_u64(disk, "size") &&
-			shelf_check(shelf, list, last, jsonr_str(disk, "name"), false, NULL) == 0;
+			jsonr_u64(disk_in(last, disk), "size") == jsonr_u64(disk, "size") &&
+			shelf_check(shelf, list, last, jsonr_str(disk, "name"), false, NULL) == 0 &&
+			choose_method(k, list, last, disk);
 
 		json_object_set_new(disk, "changes", json_boolean(changes));
+		any_bitmap |= HAS(disk, "bitmap");
 		if (changes) {
 			json_object_set(k->manifest, "parent", json_object_get(last, "id"));
 			json_object_set(k->manifest, "full", json_object_get(last, "full"));
 		}
 	}
+	json_object_set(k->manifest, "compared",
+			json_boolean(*jsonr_str(k->manifest, "parent") && !any_bitmap));
 	return mkdir(partial(k).text, 0700) == 0 || refused(k);
 }
 
@@ -86,23 +135,33 @@ static bool sync_folder(const char *path)
 	return fsync(open(path, O_DIRECTORY | O_CLOEXEC)) == 0;
 }
 
+/* Syncs its files, and completes its part of the manifest. */
+static bool seal_disk(struct keep *k, json_t *disk)
+{
+	static const char *const temporary[] = { "since", "path", "bitmap", "compare" };
+	char sum[SHELF_SUM_SIZE], of_sums[SHELF_SUM_SIZE];
+	json_int_t bytes =
+		shelf_sum(AT_FDCWD, place_file(k, disk, ".qcow2").text, true, sum, &k->err);
+
+	if (bytes < 0 ||
+	    shelf_sum(AT_FDCWD, place_file(k, disk, SHELF_SUMS).text, true, of_sums, &k->err) < 0)
+		return false;
+	json_object_update_new(disk, json_pack("{s:I, s:s, s:s}", "file_bytes", bytes, "sha256",
+					       sum, "sums_sha256", of_sums));
+	for (size_t i = 0; i < ARRAY_SIZE(temporary); i++)
+		json_object_del(disk, temporary[i]);
+	return true;
+}
+
 bool place_commit(struct keep *k)
 {
 	const char *parent = jsonr_str(k->manifest, "parent");
 	int shelf = open_shelf(k);
 	FILE *f;
 
-	each_disk(disk, k) {
-		char sum[SHELF_SUM_SIZE];
-		json_int_t bytes = shelf_sum(shelf, place_file(k, disk).text, true, sum, &k->err);
-
-		if (bytes < 0)
+	each_disk(disk, k)
+		if (!seal_disk(k, disk))
 			return false;
-		json_object_update_new(disk,
-				       json_pack("{s:I, s:s}", "file_bytes", bytes, "sha256", sum));
-		json_object_del(disk, "since");
-		json_object_del(disk, "path");
-	}
 	if (*parent && faccessat(shelf, parent, F_OK, 0) < 0)
 		return keep_fail(k, "backup %s, on which it builds, was deleted meanwhile", parent);
 	f = fopen(FMT("%s/" SHELF_MANIFEST, partial(k).text), "wx");

@@ -1,85 +1,130 @@
 /* SPDX-License-Identifier: Apache-2.0
- * qemu-nbd writes a backup's file, and QEMU gets only a socket: nobody can take back a write to a folder that hangs, but a socket can be cut. */
+ * A child writes each disk's files, and QEMU gets only a socket. Nobody can take back a write to a
+ * directory that hangs, but a socket can be cut. */
 #include "worker.h"
 
-#include "qemu/machine/qemu_argv.h"
+#include "backup/backups.h"
+#include "backup_writer/nbd_sink.h"
 
 #include <fcntl.h>
 #include <signal.h>
+#include <sys/mman.h>
+#include <sys/param.h>
+#include <sys/prctl.h>
 #include <sys/socket.h>
-#include <sys/un.h>
 
-#define LISTEN_FD 3 /* as systemd passes sockets */
-
-static struct words socket_path(const struct keep *k, const struct server *s)
+static int read_log(const char *path, struct block_sums *sums,
+		    int (*how)(struct block_sums *, FILE *))
 {
-	return keep_words("%s" QEMU_HOME "/k%td", jsonr_str(k->order, "stem"), s - k->servers);
+	FILE *log = fopen(path, "re");
+	int r = log ? how(sums, log) : -errno;
+
+	if (log)
+		fclose(log);
+	return r;
 }
 
-static bool make_file(struct keep *k, const json_t *disk)
+/* A bitmap needs no checksums, and its parent may have none. */
+static int load_sums(const struct keep *k, const json_t *disk, const struct disk_writer_options *o)
 {
-	struct words size = keep_words("%llu", (unsigned long long)jsonr_u64(disk, "size"));
+	int r = 0;
 
-	if (!HAS(disk, "changes"))
-		return RUN(k, "qemu-img", "create", "-qf", "qcow2", place_file(k, disk).text,
-			   size.text);
-	return RUN(k, "qemu-img", "create", "-qf", "qcow2", "-uF", "qcow2", "-b",
-		   FMT("../%s/%s.qcow2", jsonr_str(k->manifest, "parent"), jsonr_str(disk, "name")),
-		   place_file(k, disk).text, size.text);
+	if (o->source == DISK_CHANGED_BLOCKS)
+		read_log(place_sums(k, jsonr_str(k->manifest, "parent"), disk).text, o->sums,
+			 block_sums_read_key);
+	each_of(id, json_object_get(disk, "compare"))
+		r = r
+			    ?: read_log(place_sums(k, json_string_value(id), disk).text, o->sums,
+					block_sums_replay);
+	return r;
 }
 
-/*
- * QEMU writes whole clusters, so the parent stays closed. The tables stay in memory, because QEMU's filter
- * takes it for granted that its target can tell what is allocated. place_commit syncs the file.
- */
-static void serve(const char *file, int listener)
+static enum disk_source source_of(const struct keep *k, const json_t *disk)
 {
-	json_t *image = json_pack("{s:s, s:n, s:i, s:i, s:{s:s, s:s}}", "driver", "qcow2",
-				  "backing", "l2-cache-size", 1 << 30, "cache-clean-interval", 0,
-				  "file", "driver", "file", "filename", file);
-
-	dup2(listener, LISTEN_FD);
-	dup2(open("/dev/null", O_WRONLY | O_CLOEXEC), STDERR_FILENO);
-	setenv("LISTEN_FDS", "1", 1);
-	setenv("LISTEN_PID", FMT("%d", getpid()), 1);
-	execlp("qemu-nbd", "qemu-nbd", "--persistent", "--cache=unsafe", "--detect-zeroes=on",
-	       FMT("json:%s", json_dumps(image, 0)), NULL);
-	_exit(1);
+	if (!*jsonr_str(k->order, "stem"))
+		return DISK_EXTENTS;
+	return HAS(disk, "bitmap") ? DISK_CHANGED_BLOCKS : DISK_ALL_BLOCKS;
 }
 
-static bool spawn(struct keep *k, struct server *s, const char *file)
+/* NFS reports a failed write at the close. */
+static int write_files(const struct keep *k, const json_t *disk, struct disk_writer_options *o,
+		       int socket)
 {
-	int listener = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-	struct sockaddr_un at = { .sun_family = AF_UNIX };
-	pid_t pid = -1;
+	struct disk_writer *w;
+	int r;
 
-	unlink(socket_path(k, s).text);
-	if (STRCPY(at.sun_path, socket_path(k, s).text) == 0 &&
-	    bind(listener, (struct sockaddr *)&at, sizeof(at)) == 0 && listen(listener, 1) == 0)
-		pid = keep_fork(k);
+	o->file.fd = open(place_file(k, disk, ".qcow2").text,
+			  O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	if (o->file.fd < 0 || !(o->log = fopen(place_file(k, disk, SHELF_SUMS).text, "wxe")))
+		return -errno;
+	w = disk_writer_new(o);
+	r = nbd_sink_serve(socket, w, o->file.size) ?: disk_writer_finish(w);
+	disk_writer_free(w);
+	if (r == 0 && (fclose(o->log) || close(o->file.fd) < 0))
+		return -errno;
+	return r;
+}
+
+static int serve(const struct keep *k, const json_t *disk, int socket)
+{
+	struct words backing = keep_words("../%s/%s.qcow2", jsonr_str(k->manifest, "parent"),
+					  jsonr_str(disk, "name"));
+	struct disk_writer_options o = {
+		.file.size = jsonr_u64(disk, "size"),
+		.file.backing = HAS(disk, "changes") ? backing.text : NULL,
+		.file.compress = HAS(k->manifest, "compressed"),
+		.source = source_of(k, disk),
+	};
+
+	if (o.file.size > QCOW2_SIZE_MAX)
+		return -EFBIG;
+	o.sums = block_sums_new(howmany(o.file.size, QCOW2_BLOCK));
+	return o.sums ? load_sums(k, disk, &o) ?: write_files(k, disk, &o, socket) : -ENOMEM;
+}
+
+static void run_child(const struct keep *k, const json_t *disk, int socket, int words)
+{
+	int r;
+
+	prctl(PR_SET_NAME, "backup-writer");
+	r = serve(k, disk, socket);
+	if (r < 0)
+		dprintf(words, "cannot write %s to %s: %s", jsonr_str(disk, "name"),
+			jsonr_str(k->order, "place"), strerror(-r));
+	_exit(r < 0);
+}
+
+static bool spawn(struct keep *k, const json_t *disk, struct server *ret)
+{
+	int pair[2], words = memfd_create("words", MFD_CLOEXEC);
+	pid_t pid;
+
+	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0)
+		return keep_fail(k, "socketpair: %s", strerror(errno));
+	setsockopt(pair[0], SOL_SOCKET, SO_SNDBUFFORCE, &(int){ 2 << 20 }, sizeof(int));
+	pid = keep_fork(k);
 	if (pid == 0)
-		serve(file, listener);
+		run_child(k, disk, pair[1], words);
+	close(pair[1]);
 	if (pid > 0)
-		*s = (struct server){ pid, keep_connect(at.sun_path) };
-	close(listener);
-	return pid > 0 || keep_fail(k, "cannot listen at %s: %s", at.sun_path, strerror(errno));
+		*ret = (struct server){ pid, pair[0], words };
+	return pid > 0;
 }
 
-/* QEMU would stand still until the server greets, which that does once the file is open. */
-bool server_start(struct keep *k, const json_t *disk, const char *node)
+/* QEMU would stand still until the server greets, which that does once its files are open. */
+int server_start(struct keep *k, const json_t *disk)
 {
 	struct server *s = k->servers;
 
 	while (s->pid)
 		s++;
-	if (!make_file(k, disk) || !spawn(k, s, place_file(k, disk).text))
-		return false;
-	if (keep_wait(k, s->socket, STALL_S * 1000) <= 0)
-		return keep_fail(k, "the place does not answer");
-	setsockopt(s->socket, SOL_SOCKET, SO_SNDBUFFORCE, &(int){ 2 << 20 }, sizeof(int));
-	return monitor_give(k, node, s->socket) &&
-	       QMP(k, "blockdev-add", "{s:s, s:s, s:{s:s, s:s}}", "driver", "nbd", "node-name",
-		   node, "server", "type", "fd", "str", node);
+	if (!spawn(k, disk, s) || !keep_await(k, s->pid, s->socket))
+		return -1;
+	if (recv(s->socket, &(char){ 0 }, 1, MSG_PEEK) == 1)
+		return s->socket;
+	keep_reap(k, s->pid, s->words);
+	s->pid = 0;
+	return -1;
 }
 
 void servers_cut(struct keep *k)
@@ -88,17 +133,19 @@ void servers_cut(struct keep *k)
 		shutdown(k->servers[i].socket, SHUT_RDWR);
 }
 
-/* The server's exit status would not tell that its tables could not be written: the answer to a flush does. */
-bool servers_end(struct keep *k, bool flush)
+bool servers_end(struct keep *k, bool good)
 {
+	servers_cut(k);
 	for (size_t i = 0; i < ARRAY_SIZE(k->servers) && k->servers[i].pid; i++) {
 		struct server *s = &k->servers[i];
 
-		flush = flush && RUN(k, "qemu-io", "-f", "raw", "-c", "flush",
-				     FMT("nbd:unix:%s", socket_path(k, s).text));
-		kill(s->pid, flush ? SIGTERM : SIGKILL);
-		flush = flush && keep_reap(k, s->pid, -1);
-		unlink(socket_path(k, s).text);
+		if (good)
+			good = keep_reap(k, s->pid, s->words);
+		else
+			kill(s->pid, SIGKILL);
+		close(s->socket);
+		close(s->words);
+		s->pid = 0;
 	}
-	return flush;
+	return good;
 }

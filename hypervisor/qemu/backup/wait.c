@@ -76,25 +76,42 @@ static struct words read_words(int fd)
 	return w;
 }
 
-/* A child moves while the kernel's count of its reads and writes does. */
-static bool await_end(struct keep *k, pid_t pid)
+static struct words read_io(pid_t pid)
 {
-	int fd = pidfd_open(pid, 0), io = open(FMT("/proc/%d/io", pid), O_RDONLY | O_CLOEXEC), r;
+	int fd = open(FMT("/proc/%d/io", pid), O_RDONLY | O_CLOEXEC);
+	struct words counts = read_words(fd);
+
+	close(fd);
+	return counts;
+}
+
+/* Progress is a change in the kernel's count of reads and writes. qemu-img's sockets count only at its server. */
+bool keep_await(struct keep *k, pid_t pid, int fd)
+{
 	int64_t moved = keep_now_ms(), limit = (k->cleans ? CLEAN_S : STALL_S) * 1000;
 	struct words before = { "" };
+	int r;
 
 	while (!(r = keep_wait(k, fd, LOOK_MS)) && keep_now_ms() - moved < limit) {
-		struct words now = read_words(io);
+		struct words now =
+			keep_words("%s%s", read_io(pid).text, read_io(k->servers[0].pid).text);
 
 		if (strcmp(now.text, before.text))
 			moved = keep_now_ms();
 		before = now;
 	}
-	if (r <= 0 && kill(pid, SIGKILL) == 0)
+	return r > 0 || keep_fail(k, "nothing could be read or written for %d s", STALL_S);
+}
+
+static bool await_end(struct keep *k, pid_t pid)
+{
+	int fd = pidfd_open(pid, 0);
+	bool ended = keep_await(k, pid, fd);
+
+	if (!ended && kill(pid, SIGKILL) == 0)
 		poll(&(struct pollfd){ fd, POLLIN, 0 }, 1, LOOK_MS);
 	close(fd);
-	close(io);
-	return r > 0 || keep_fail(k, "nothing could be read or written for %d s", STALL_S);
+	return ended;
 }
 
 bool keep_reap(struct keep *k, pid_t pid, int words)
@@ -150,7 +167,7 @@ bool keep_apart(struct keep *k, bool (*fn)(struct keep *k))
 	return good;
 }
 
-bool keep_run(struct keep *k, const char *const *argv)
+bool keep_run(struct keep *k, const char *const *argv, struct words *ret_output)
 {
 	int words = memfd_create("words", MFD_CLOEXEC);
 	pid_t pid = keep_fork(k);
@@ -164,6 +181,8 @@ bool keep_run(struct keep *k, const char *const *argv)
 		_exit(1);
 	}
 	good = keep_reap(k, pid, words);
+	if (good && ret_output)
+		*ret_output = read_words(words);
 	close(words);
 	return good;
 }

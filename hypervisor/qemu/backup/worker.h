@@ -30,6 +30,7 @@ struct keep {
 	struct server {
 		pid_t pid;  /* 0: none */
 		int socket; /* QEMU has a copy */
+		int words;  /* why it has failed */
 	} servers[SPEC_VOLUMES_MAX];
 };
 
@@ -54,9 +55,12 @@ int keep_wait(struct keep *k, int fd, int64_t ms);
 bool keep_apart(struct keep *k, bool (*fn)(struct keep *k));
 /* As fork. The child ends with its parent. */
 pid_t keep_fork(struct keep *k);
+/* Waits until @fd can be read, for as long as the child @pid makes progress. */
+bool keep_await(struct keep *k, pid_t pid, int fd);
 bool keep_reap(struct keep *k, pid_t pid, int words);
-bool keep_run(struct keep *k, const char *const *argv);
-#define RUN(k, ...) keep_run(k, (const char *const[]){ __VA_ARGS__, NULL })
+/* @ret_output may be NULL. */
+bool keep_run(struct keep *k, const char *const *argv, struct words *ret_output);
+#define RUN(k, ret, ...) keep_run(k, (const char *const[]){ __VA_ARGS__, NULL }, ret)
 
 /* monitor.c: arguments are as for json_pack. */
 int keep_connect(const char *path); /* a descriptor, or -1 */
@@ -71,16 +75,19 @@ bool guest_freeze(struct keep *k);
 bool guest_thaw(struct keep *k); /* also after an earlier process */
 
 /* place.c */
-struct words place_file(const struct keep *k, const json_t *disk);
-bool place_prepare(struct keep *k); /* chooses the parent by the disks' "since" */
+struct words place_file(const struct keep *k, const json_t *disk, const char *suffix);
+struct words place_sums(const struct keep *k, const char *id, const json_t *disk);
+/* Chooses the parent. A disk that builds on it gets "changes", and either "bitmap", if its "since" has
+ * the parent, or "compare": the ids of the chain, the oldest first. */
+bool place_prepare(struct keep *k);
 bool place_commit(struct keep *k);
 bool place_prune(struct keep *k); /* leaves its outcome in the manifest's "pruned" */
 bool place_sweep(struct keep *k);
 
-/* server.c: one qemu-nbd for each file, which QEMU knows as the node @node. */
-bool server_start(struct keep *k, const json_t *disk, const char *node);
+/* server.c: one NBD server for each disk. */
+int server_start(struct keep *k, const json_t *disk); /* its socket, borrowed; or -1 */
 void servers_cut(struct keep *k); /* each request of QEMU fails from now on, also one that hangs */
-bool servers_end(struct keep *k, bool flush);
+bool servers_end(struct keep *k, bool good); /* @good: it waits for their files */
 
 /* live.c */
 bool live_look(struct keep *k);

@@ -18,7 +18,8 @@ export const backupTime = (backup: Backup): string => (backup.time_us ? moment(b
 
 export function backUp(guests: Guest[]): Action | false {
   const names = guests.filter((guest) => !guest.cannot?.backup).map((guest) => guest.name);
-  const requestsOf = (values: Values) => names.map((name) => request("backup_create", { name }, { to: values.text("repository"), full: values.flag("full") }));
+  const requestsOf = (values: Values) =>
+    names.map((name) => request("backup_create", { name }, { to: values.text("repository"), full: values.flag("full"), compress: values.flag("compress") }));
   return (
     names.length > 0 &&
     action(
@@ -27,6 +28,7 @@ export function backUp(guests: Guest[]): Action | false {
       <Form title={`Back up ${listed(names)}`} verb="Back up" requests={requestsOf}>
         <RepositorySelect now={guests[0]?.backups?.last_in} />
         <Check name="full" label="Full backup" hint="Otherwise it is incremental where that is possible. A running guest keeps running." />
+        <Check name="compress" label="Compress with zstd" />
       </Form>,
     )
   );
@@ -121,7 +123,7 @@ function Delete({ name, backup, all }: { name: string; backup: Backup; all: Back
     <Form
       title={`Delete a backup of ${name}`}
       verb="Delete"
-      requests={request("backup_delete", { name, id: backup.id, ...place })}
+      requests={request("backup_delete", { name, id: backup.id, ...place, force: chain.length > 1 })}
       before={checkChain}
       loses={{ name, what: what.filter(Boolean).join(" ") }}
     />

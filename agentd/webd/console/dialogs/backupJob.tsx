@@ -31,9 +31,10 @@ function jobRequest({ text, number, needed, flag }: Values): Request {
     every: every_min ? `${every_min}min` : "off",
     bandwidth: mib_per_s ? `${mib_per_s}M` : "off",
     verify: verify_days ? `${verify_days}d` : "off",
+    compress: flag("compress") ? "yes" : "no",
     enabled: flag("enabled") ? "yes" : "no",
   };
-  const body = { ...shared, repository: needed("repository"), keep_last, every_min, mib_per_s, verify_days, disabled: !flag("enabled") };
+  const body = { ...shared, repository: needed("repository"), keep_last, every_min, mib_per_s, verify_days, compress: flag("compress"), disabled: !flag("enabled") };
   const words = [needed("name"), ...settings({ ...shared, ...renamed }), `--to=${text("repository") ?? ""}`];
   return { ...request("backup_job_set", { name: needed("name") }, body), words };
 }
@@ -85,6 +86,7 @@ function JobForm({ job }: { job?: Job }): JSX.Element {
           <NumberInput label="Limit (MiB/s)" name="mib_per_s" defaultValue={job?.mib_per_s || ""} />
           <NumberInput label="Verify every (days)" name="verify_days" defaultValue={job?.verify_days || ""} />
         </Row>
+        <Check name="compress" label="Compress with zstd" defaultChecked={job?.compress} />
       </More>
     </Form>
   );
