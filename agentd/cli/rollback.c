@@ -175,7 +175,7 @@ void made_note(struct cli *cli, made_volumes *made, const struct volume_name *v)
 	made_hold(cli);
 }
 
-int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *params)
+int made_begin(struct cli *cli, made_volumes *made, enum method method, json_t *params)
 {
 	struct volume_name v = { 0 };
 	int ret;
@@ -191,7 +191,17 @@ int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *pa
 	ret = order_placed(cli, made, method, params);
 	if (ret == 0)
 		made_note(cli, made, &v);
-	return ret ?: await(cli, v, made_look);
+	return ret;
+}
+
+int made_await(struct cli *cli, const made_volumes *made)
+{
+	return await(cli, made->v[made->n - 1], made_look);
+}
+
+int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *params)
+{
+	return made_begin(cli, made, method, params) ?: made_await(cli, made);
 }
 
 int made_end(struct cli *cli, made_volumes *made, int exit_code)

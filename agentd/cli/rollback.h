@@ -18,6 +18,9 @@ json_t *made_beside(json_t *params, const json_t *spec);
  * placed beside those in @made.
  */
 int made_add(struct cli *cli, made_volumes *made, enum method method, json_t *params);
+/* The same in two halves. The first does not wait for the volume. */
+int made_begin(struct cli *cli, made_volumes *made, enum method method, json_t *params);
+int made_await(struct cli *cli, const made_volumes *made);
 /* Adds a volume that the verb has created in another way. */
 void made_note(struct cli *cli, made_volumes *made, const struct volume_name *v);
 /* Deletes the volumes if @exit_code says that the verb has failed, and frees the list. Returns @exit_code, or that of task_keep. */

@@ -109,7 +109,7 @@ restore web1 --only disk1 --as v   restores the disk as the volume v
 
 Without _ID_, or with *latest*, the newest backup is used. If that is damaged, missing or belongs to another guest of the same name, the restore stops and names an older one. A renamed guest is restored by its current name.
 
-A restore prints its plan first: what becomes of each volume, and what changes in the definition. On a terminal it asks for confirmation, and *--dry-run* stops there. It verifies the files, and copies them into new volumes, in their old pools or in *--pool*. One last step renames the new volumes to the original names, and restores the guest's definition and facts (tags). An interruption before that leaves the guest unchanged.
+A restore prints its plan first: what becomes of each volume, and what changes in the definition. On a terminal it asks for confirmation, and *--dry-run* stops there. It copies the files into new volumes, in their old pools or in *--pool*. It verifies them meanwhile, or with *--in* _PATH_ beforehand; if one is damaged, no new volume stays. One last step renames the new volumes to the original names, and restores the guest's definition and facts (tags). An interruption before that leaves the guest unchanged.
 
 Nothing is overwritten. A replaced volume stays as _NAME_-replaced, with its snapshots, until you delete it. Disks that were added since the backup are detached. Saved memory is deleted, as the plan says. In a replicated pool, and while linked clones or a template need the old volume, the restored one gets a new name instead.
 

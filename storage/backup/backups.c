@@ -11,12 +11,14 @@
 #include <fcntl.h>
 #include <limits.h>
 #include <openssl/evp.h>
+#include <pthread.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #define ID_LEN       19 /* 20261225-045611-123 */
 #define MANIFEST_MAX (256 * 1024)
+#define HASH_CHUNK   (128 << 10) /* it stays in the CPU's cache */
 #define CHUNK        (1 << 20)
 #define UNSYNCED     (64 * CHUNK) /* so that the last fsync is short, and a slow place shows progress */
 
@@ -84,29 +86,67 @@ static bool write_out(int fd, off_t at)
 		sync_file_range(fd, at - UNSYNCED, CHUNK, SYNC_FILE_RANGE_WAIT_BEFORE) == 0);
 }
 
-json_int_t shelf_sum(int shelf, const char *file, bool sync, char ret[static SHELF_SUM_SIZE],
-		     struct err *ret_err)
+struct syncing {
+	int fd, error;
+};
+
+/* The empty reads count as progress in /proc/PID/io. */
+static void *sync_file(void *ctx)
 {
-	_cleanup_(mem_freep) unsigned char *data = mem_alloc0(CHUNK);
-	int fd = openat(shelf, file, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-	json_int_t at = 0;
-	EVP_MD_CTX *sum;
+	struct syncing *s = ctx;
+	struct stat st;
+	bool good = fstat(s->fd, &st) == 0;
+
+	for (off_t at = 0; good && at < st.st_size; at += CHUNK)
+		good = write_out(s->fd, at) && pread(s->fd, &(char){ 0 }, 0, 0) == 0;
+	s->error = good && fsync(s->fd) == 0 ? 0 : errno;
+	return NULL;
+}
+
+/* The size, or a negative errno. */
+static json_int_t hash_file(int fd, char ret[static SHELF_SUM_SIZE])
+{
+	_cleanup_(mem_freep) unsigned char *data = mem_alloc0(HASH_CHUNK);
+	EVP_MD_CTX *sum = EVP_MD_CTX_new();
+	json_int_t size = 0;
 	ssize_t n;
 
-	if (fd < 0)
-		return err_set(ret_err, -EIO, "%s: %s", file, strerror(errno));
-	sum = EVP_MD_CTX_new();
+	posix_fadvise(fd, 0, 0, POSIX_FADV_SEQUENTIAL);
 	EVP_DigestInit(sum, EVP_sha256());
-	for (; (n = read(fd, data, CHUNK)) > 0 && (!sync || write_out(fd, at)); at += n)
+	for (; (n = read(fd, data, HASH_CHUNK)) > 0; size += n)
 		EVP_DigestUpdate(sum, data, (size_t)n);
-	if (n || (sync && fsync(fd) < 0))
-		at = err_set(ret_err, -EIO, "%s: %s", file, strerror(errno));
+	size = n ? -errno : size;
 	EVP_DigestFinal(sum, data, NULL);
 	EVP_MD_CTX_free(sum);
 	for (size_t i = 0; i < SHELF_SUM_SIZE / 2; i++)
 		snprintf(ret + 2 * i, 3, "%02x", data[i]);
+	return size;
+}
+
+static json_int_t hash_and_sync(int fd, char ret[static SHELF_SUM_SIZE])
+{
+	struct syncing s = { .fd = fd };
+	pthread_t thread;
+	json_int_t size = -pthread_create(&thread, NULL, sync_file, &s);
+
+	if (size < 0)
+		return size;
+	size = hash_file(fd, ret);
+	pthread_join(thread, NULL);
+	return s.error ? -s.error : size;
+}
+
+json_int_t shelf_sum(int shelf, const char *file, bool sync, char ret[static SHELF_SUM_SIZE],
+		     struct err *ret_err)
+{
+	int fd = openat(shelf, file, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
+	json_int_t size;
+
+	if (fd < 0)
+		return err_set(ret_err, -EIO, "%s: %s", file, strerror(errno));
+	size = sync ? hash_and_sync(fd, ret) : hash_file(fd, ret);
 	close(fd);
-	return at;
+	return size < 0 ? err_set(ret_err, -EIO, "%s: %s", file, strerror((int)-size)) : size;
 }
 
 /* Leaves the mark by which the next backup knows not to build on this file, if the place can be written. */

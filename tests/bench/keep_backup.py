@@ -59,7 +59,7 @@ def convert(guest: Kept, *arguments: object) -> float:
 def restores(guest: Kept, found: Times) -> None:
     [file] = guest.place.glob("*/*/disk0.qcow2")
     found["restore.qemu_img"].append(convert(guest, "-f", "qcow2", "-O", "raw", file))
-    found["restore.full"].append(timed_cold(guest, lambda: guest.backup("restore", "--as", "twin")))
+    found["restore.full"].append(timed_cold(guest, lambda: domus(guest.cluster.node("n1"), "backup", "restore", guest.name, "--as", "twin")))
     guest.cluster.ask("guest", "delete", "twin", "--disks", "--yes")
 
 
@@ -87,6 +87,7 @@ def start(guest: Shell) -> None:
 def measure(cluster: Cluster) -> Times:
     found: Times = defaultdict(list)
     base = Kept(cluster, "base", MIB, nics=[])
+    cluster.ask("repository", "create", "nas", str(base.place))
     for _ in range(RUNS):
         backups(base, found)
     base.do("save")

@@ -106,7 +106,7 @@ def test_a_stop_costs_only_the_changed_blocks(cluster: Cluster) -> None:
 
     overwrite(guest, 1 << 20, b"compressible" * 100_000)
     guest.do("start")
-    guest.until("echo up", "up")
+    guest.boot()
     guest.start_agent()
     before = cluster.disk("stops").read_bytes()
     writer = guest.hanging("--compress")

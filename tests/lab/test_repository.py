@@ -78,6 +78,7 @@ def test_a_restore_takes_no_older_backup_unasked(cluster, nas):
     newer, older = ids(cluster, "stale")
     damage(nas / "stale" / newer / "disk0.qcow2")
     assert "damaged" in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
+    assert not [volume for volume in cluster.ask("volume", "list") if volume["name"].startswith("stale-")]
     assert older in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
     assert "DAMAGED" in say(cluster, "backup", "list", "stale").stdout
     assert say(cluster, "repository", "check", "nas").returncode == 1
@@ -237,6 +238,7 @@ def test_a_job_keeps_to_its_bandwidth(cluster, nas, state):
 def test_another_cluster_is_adopted_after_a_dry_run(cluster, nas):
     make(cluster, "heir")
     for _ in range(3):
+        end_chains(nas)
         cluster.ask("backup", "schedule", "heir", "off")
         order = cluster.ask("backup", "schedule", "heir", "last=1", "--to", "nas")["index"]
         wait_for(lambda: cluster.guest("heir")["backups"]["fulfilled"] > order, 30, "no backup", 0.1)

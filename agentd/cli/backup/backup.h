@@ -46,8 +46,8 @@ int backup_act(struct cli *cli, const struct backup_view *view, const json_t *ba
 	       const char *action, json_t *request, struct buf *ret_text);
 /* Begins a task in a repository by @method, and waits for it. @params are taken over. */
 int backup_task(struct cli *cli, enum method method, json_t *params, struct buf *ret_text);
-/* Reads all files that the chosen backup needs, or those of --only, and compares their sums. */
-int backup_check(struct cli *cli, const struct backup_view *view);
+/* Reads all files that the chosen backup needs, or unless NULL those of @disk, and compares their sums. */
+int backup_check(struct cli *cli, const struct backup_view *view, const char *disk);
 
 /* backup_list.c */
 /* Prints @result with --json, and says true. */

@@ -2,6 +2,7 @@
  * Finds backups, and works on them: through the agent in a repository, or in this process in a directory. */
 #include "backup.h"
 #include "cli/follow.h"
+#include "cli/rollback.h"
 
 #include "spec/spec.h"
 #include "policy/repository.h"
@@ -259,6 +260,10 @@ int backup_choose(struct cli *cli, const char *id, struct backup_view *view)
 
 static enum verdict task_look(struct follow *f, const struct reply *r, struct buf *text)
 {
+	if (made_interrupted()) {
+		buf_str(text, "interrupted");
+		return FOLLOW_FAILED;
+	}
 	if (!cli_bool(r->result, "ended")) {
 		buf_printf(text, "%s is running on %s", cli_str(r->result, "action"),
 			   cli_str(r->result, "node"));
@@ -349,14 +354,13 @@ int backup_act(struct cli *cli, const struct backup_view *view, const json_t *ba
 	return act_directly(cli, &now, request, ret_text);
 }
 
-int backup_check(struct cli *cli, const struct backup_view *view)
+int backup_check(struct cli *cli, const struct backup_view *view, const char *disk)
 {
 	_cleanup_(buf_free) struct buf outcome = { 0 };
 	const json_t *backup = view->chosen;
 
 	return backup_act(cli, view, backup, "verify",
 			  json_pack("{s:s, s:s, s:s*}", "guest", cli_str(backup, "directory"),
-				    "backup", cli_str(backup, "id"), "disk",
-				    cli->options[OPT_ONLY]),
+				    "backup", cli_str(backup, "id"), "disk", disk),
 			  &outcome);
 }

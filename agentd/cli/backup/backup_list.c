@@ -149,7 +149,8 @@ int backup_show(struct cli *cli)
 int backup_verify(struct cli *cli)
 {
 	_cleanup_(backup_view_clear) struct backup_view view = { 0 };
-	int ret = backup_choose(cli, backup_id_given(cli), &view) ?: backup_check(cli, &view);
+	int ret = backup_choose(cli, backup_id_given(cli), &view)
+			  ?: backup_check(cli, &view, cli->options[OPT_ONLY]);
 
 	json_object_del(view.chosen, "problem");
 	if (ret == 0 && !backup_json(cli, view.chosen))

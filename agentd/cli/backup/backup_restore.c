@@ -51,11 +51,19 @@ static json_t *place_beside(const struct restore *r, json_t *params)
 	return made_beside(params, drives);
 }
 
+/* A repository's verification can be interrupted, and a task that is lost takes its unverified volumes along. */
+static bool verifies_meanwhile(const struct restore *r)
+{
+	return r->cli->io->worker && !r->before_swaps && !r->view.direct &&
+	       *cli_str(r->view.chosen, "repository");
+}
+
 static int import(struct restore *r, const struct restore_disk *d, made_volumes *made)
 {
 	const json_t *backup = r->view.chosen;
 	_cleanup_(mem_freep) char *file = backup_disk_path(backup, d->disk);
 	json_t *params;
+	int ret;
 
 	if (r->before_swaps)
 		return restore_import_joined(r, d, file, made);
@@ -63,7 +71,11 @@ static int import(struct restore *r, const struct restore_disk *d, made_volumes 
 			   "path", file, "format",
 			   cli_bool(d->disk, "medium") ? "iso" : cli_str(d->disk, "format"),
 			   "repository", json_object_get(backup, "repository"));
-	return made_add(r->cli, made, METHOD_BACKUP_IMPORT, place_beside(r, params));
+	ret = made_begin(r->cli, made, METHOD_BACKUP_IMPORT, place_beside(r, params));
+	if (ret == 0 && verifies_meanwhile(r) &&
+	    backup_check(r->cli, &r->view, cli_str(d->disk, "name")))
+		return 1; /* never EXIT_UNKNOWN, which would keep the volume */
+	return ret ?: made_await(r->cli, made);
 }
 
 /* Before the swap a backup may hold the old volumes. After it, their data is being renamed. */
@@ -173,7 +185,8 @@ static int restore(struct restore *r)
 {
 	_cleanup_(reply_clear) struct reply swapped = { 0 }, volumes = { 0 };
 	made_volumes made = { 0 };
-	int ret = backup_check(r->cli, &r->view);
+	int ret = verifies_meanwhile(r) ? 0
+					: backup_check(r->cli, &r->view, r->cli->options[OPT_ONLY]);
 
 	for (size_t i = 0; ret == 0 && i < r->disks.n; i++)
 		ret = import(r, &r->disks.v[i], &made);

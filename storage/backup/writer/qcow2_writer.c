@@ -7,7 +7,6 @@
 
 #include <endian.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -26,8 +25,7 @@
 #define FEATURE_COMPRESSION_TYPE 8
 #define EXTENSION_BACKING_FORMAT 0xe2792aca
 
-#define PACKED_MAX   (QCOW2_BLOCK / 16 * 15) /* a smaller gain is not worth decompressing */
-#define WRITE_BEHIND (8 << 20)
+#define PACKED_MAX (QCOW2_BLOCK / 16 * 15) /* a smaller gain is not worth decompressing */
 
 /* Big-endian. */
 struct header {
@@ -55,7 +53,6 @@ struct qcow2_writer {
 	uint64_t **l2;           /* big-endian; NULL: that table is empty */
 	VEC(uint16_t) refcounts; /* one for each cluster of the file */
 	uint64_t packed_end;     /* of the last compressed block */
-	uint64_t submitted;      /* up to here the kernel was asked to write */
 	ZSTD_CCtx *zstd;
 	char packed[PACKED_MAX];
 };
@@ -141,19 +138,6 @@ static size_t pack(struct qcow2_writer *q, const void *data)
 	return ZSTD_isError(len) ? 0 : len;
 }
 
-/* The disk works from the start, and not only at the final sync. */
-static int write_behind(struct qcow2_writer *q)
-{
-	off_t from = (off_t)q->submitted;
-
-	if (file_end(q) <= q->submitted + WRITE_BEHIND)
-		return 0;
-	q->submitted += WRITE_BEHIND;
-	return sync_file_range(q->options.fd, from, WRITE_BEHIND, SYNC_FILE_RANGE_WRITE) < 0
-		       ? -errno
-		       : 0;
-}
-
 int qcow2_writer_put(struct qcow2_writer *q, uint64_t block, const void *data)
 {
 	uint64_t **table = &q->l2[block / ENTRIES], *entry;
@@ -167,8 +151,7 @@ int qcow2_writer_put(struct qcow2_writer *q, uint64_t block, const void *data)
 		return 0;
 	}
 	len = pack(q, data);
-	return (len ? store_packed(q, len, entry) : store_cluster(q, data, entry))
-		       ?: write_behind(q);
+	return len ? store_packed(q, len, entry) : store_cluster(q, data, entry);
 }
 
 static int write_tables(struct qcow2_writer *q, struct header *h)
