@@ -85,6 +85,7 @@ struct domain_info {
 	char serial[108], vnc[108];	/* UNIX socket paths; "" when there is none */
 	/* of the last migration, as the hypervisor reports it: */
 	uint64_t sent_bytes, total_bytes, remaining_bytes;
+	uint64_t resent_bytes;			/* of @sent_bytes: pages that the guest has written meanwhile */
 	uint32_t downtime_ms, total_ms;
 	bool too_busy;				/* the last send was given up: the guest dirties its memory faster than that is sent */
 	uint32_t strides;			/* rises while what is left to send becomes less */

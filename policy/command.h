@@ -68,7 +68,7 @@ struct command {
 	enum fence_trust trust;		/* CMD_FENCE_TRIED, CMD_NODE_FENCE_SET */
 	char resource[MODEL_NAME_MAX];	/* the Pacemaker resource that gives the order; since level 5 */
 	uint32_t sum;			/* of a definition's file; since level 5 */
-	uint32_t cpus, downtime_ms, total_ms, level;
+	uint32_t cpus, downtime_ms, total_ms, sent_mib, resent_mib, level;
 	char detail[128];
 	char text[MODEL_PATH_MAX];
 	char reason[MODEL_TEXT_MAX];

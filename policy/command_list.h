@@ -64,7 +64,8 @@ COMMAND(OPERATION_DROP, operation_drop, "operation-drop", 0, "operation")
  * to be killed; foreign: something that is not the volume's own lies in its place (since level 5)
  */
 COMMAND(REPORT_DONE, report_done, "report-done", 0,
-	"name operation ok text detail size downtime_ms total_ms stop_now foreign too_busy")
+	"name operation ok text detail size downtime_ms total_ms stop_now foreign too_busy "
+	"sent_mib resent_mib")
 /* operation: OP_PREPARE_IN's id, which is the move's epoch */
 COMMAND(REPORT_LOADED, report_loaded, "report-loaded", 0, "name operation epoch")
 /* the target's half of a migration is gone */
@@ -453,3 +454,5 @@ COMMAND(USAGE_BACKUPS, usage_backups, "usage-backups", 9, "params")
 COMMAND(DISCOVERY_SET, discovery_set, "discovery-set", 9, "ok")
 /* agents; text: what has failed */
 COMMAND(REPORT_DISCOVERED, report_discovered, "report-discovered", 9, "node facts text")
+/* agents; size: the MiB that the guest has in use */
+COMMAND(REPORT_USED, report_used, "report-used", 9, "name epoch size")

@@ -7,6 +7,7 @@
 #include "base/err.h"
 #include "policy/ha.h"
 #include "policy/majority.h"
+#include "policy/predict.h"
 
 /* What is assumed to happen at once: the orders in their order, then the loss of the nodes. */
 struct whatif {
@@ -15,21 +16,6 @@ struct whatif {
 	const uint32_t *lost;		/* ids; they leave the ring together */
 	size_t n_lost;
 };
-
-/*
- * How long things take, where nothing better is known. Microseconds. A guest's last migration tells how long its next one will
- * take and how long it stands still.
- */
-struct foretell_times {
-	int64_t ring_us;		/* until the others have a ring without a lost node */
-	int64_t fence_us;		/* one fencing, its status checked */
-	int64_t start_us, stop_us;	/* a guest's process, not what the guest itself does */
-	int64_t boot_us;		/* and until the guest says that it is ready, where others wait for that */
-	int64_t migrate_us;		/* of a migration, what does not depend on memory */
-	int64_t migrate_mib_us;		/* for each MiB */
-	uint32_t downtime_ms;		/* of a migration */
-};
-extern const struct foretell_times foretell_times_default;
 
 /* One thing that policy orders. Times count from the beginning. */
 struct foretold_step {
@@ -51,6 +37,8 @@ struct foretold_guest {
 	bool left;			/* it is to run, and does not in the end: @why */
 	bool stays;			/* in the end it is on a node that is drained: @why */
 	int64_t down_us;		/* in which it did not run though it was to; migrations' downtime included */
+	int64_t down_low_us, down_high_us;
+	int64_t boot_us;		/* of one that is started, as it took the last time; 0: not known */
 	char why[MODEL_TEXT_MAX];
 };
 
@@ -59,6 +47,7 @@ struct foretold {
 	VEC(struct foretold_step) steps;	/* as they begin */
 	VEC(struct foretold_guest) guests;	/* by name */
 	int64_t ends_us;		/* when all is at rest */
+	int64_t ends_low_us, ends_high_us;
 	size_t refused;			/* orders of policy: always 0, or it has a fault */
 	bool at_rest;			/* false: it was not within FORETELL_HORIZON_US or FORETELL_ROUNDS */
 	struct majority majority;	/* after the loss; while it is missing no step is taken */
@@ -70,10 +59,10 @@ struct foretold {
 
 /*
  * @now_us: ledger time. Returns 0, or the refusal that one of the orders met (then @ret holds nothing). What orders own stays the
- * caller's. @times NULL: the defaults. Does not block; costs about twice as much processor time as the decisions themselves would.
+ * caller's. Does not block; costs about twice as much processor time as the decisions themselves would.
  */
 int foretell(const struct model *m, const struct ha_conf *conf, int64_t now_us, const struct whatif *what,
-	     const struct foretell_times *times, struct foretold *ret, struct err *ret_err);
+	     struct foretold *ret, struct err *ret_err);
 void foretold_free(struct foretold *f);
 
 #endif

@@ -16,4 +16,9 @@ struct move_limits {
 /* @rules NULL: none. */
 struct move_limits move_limits(const struct rules *rules);
 
+struct guest;
+struct model;
+/* The limit of the migration that @g has under way; 0: none. */
+uint32_t move_mib_per_s(const struct model *m, const struct guest *g);
+
 #endif

@@ -23,6 +23,7 @@
 #include "policy/model/model_pci.h"
 #include "policy/model/model_task.h"
 #include "policy/model/model_template.h"
+#include "policy/model/model_timed.h"
 #include "policy/model/model_update.h"
 #include "policy/model/model_user.h"
 #include "policy/model/model_web.h"
@@ -225,6 +226,7 @@ struct guest {
 	/* phase not NONE exactly while MIGRATING (or LOST out of it) */
 	struct move move;
 	struct last_move last_move;
+	struct guest_timed timed;
 	struct manner manner;
 	struct installation install;
 	struct template_origin origin;		/* since level 8 */
@@ -629,6 +631,7 @@ struct model {
 	VEC(struct console_ticket) tickets;
 	VEC(struct recipient) recipients;	/* of alerts; since level 7 */
 	VEC(struct fencing) fencings;	/* the newest last; since level 7 */
+	VEC(struct timed_step) timed;	/* the newest last; since level 9 */
 	uint64_t index;			/* of the last entry applied */
 	uint64_t term;			/* of the last OPEN applied */
 	int64_t time_us;		/* ledger time: never falls */

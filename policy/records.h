@@ -25,5 +25,6 @@ extern const struct record_type accounting_record; /* records_account.c */
 extern const struct record_type web_record, key_pair_record, session_record, ticket_record;
 /* records_backup.c, as backups_record */
 extern const struct record_type backup_job_record, repository_record, repository_task_record;
+extern const struct record_type timed_step_record;
 
 #endif

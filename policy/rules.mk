@@ -72,3 +72,5 @@ policy.units += notice event_coverage
 test_event_coverage.may := arena
 policy.units += mirror
 test_mirror.may := arena
+policy.units += predict
+test_predict.may := arena outline

@@ -297,6 +297,9 @@ A site directory holds the desired state: definitions, rules, volumes and settin
 *plan policy* _FILE_ [*--force*] [*--apply*] [*--from* _FILE_]
 	Show which guests the rules in _FILE_ would move. *--force* works as in *policy apply*.
 
+*plan history* [*--from* _FILE_]
+	List recent migrations, fencings, starts, boots and stops, each with its predicted and its actual time (*domus-cluster*(7)).
+
 *plan balance* [*--rules* _FILE_]
 	Show each node's measured and expected load, and which guests would move for it (*domus-rules*(5)).
 

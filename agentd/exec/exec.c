@@ -240,6 +240,10 @@ void job_report(struct job *j, const char *detail)
 		c.downtime_ms = info.downtime_ms;
 		c.total_ms = info.total_ms;
 		c.too_busy = !c.ok && j->asked && info.too_busy;
+		if (j->x->conf.model->level >= 9) {
+			c.sent_mib = (uint32_t)(info.sent_bytes >> 20);
+			c.resent_mib = (uint32_t)(info.resent_bytes >> 20);
+		}
 	}
 	j->done = true;
 	if (!c.ok)

@@ -38,7 +38,7 @@ static int64_t time_left(const struct job *j)
 
 static uint64_t bytes_per_s(const struct model *m, const struct guest *g)
 {
-	uint64_t mib = g->manner.mib_per_s ?: g->resource.mib_per_s ?: move_limits(m->rules).mib_per_s;
+	uint64_t mib = move_mib_per_s(m, g);
 
 	return mib ? mib << 20 : STREAM_BYTES_PER_S;
 }

@@ -7,6 +7,7 @@
 
 #include "keys.h"
 #include "outline_offers.h"
+#include "outline_timed.h"
 #include "policy/apply.h"
 #include "policy/job.h"
 #include "policy/lang/lang.h"
@@ -357,6 +358,7 @@ static const struct key guest_keys[] = {
 	{ "failures", KEY_ARRAY, 0, INT32_MAX, false },
 	{ "failed_moves", KEY_ARRAY, 0, MODEL_MISSES_MAX, false },
 	{ "last_move", KEY_OBJECT, 0, INT32_MAX, false },
+	{ "timed", KEY_OBJECT, 0, INT32_MAX, false },
 	{ "facts", KEY_OBJECT, 0, FACTS_MAX, false },
 	{ "needs", KEY_OBJECT, 0, MODEL_NEEDS_MAX, false },
 	{ "cpu", KEY_TEXT, 0, LIVE_CPU_MAX - 1, false },
@@ -415,6 +417,7 @@ static int read_past(struct reading *r, json_t *item, struct guest *g)
 	g->expiry_stage = key_bool(item, "expired", false) ? EXPIRY_STAGES : 0;
 	if (read_node_name(r, item, "last_node", &g->last_node) < 0 ||
 	    read_node_name(r, item, "home", &g->home) < 0 ||
+	    outline_guest_timed_in(item, g, r->err) < 0 ||
 	    read_each(r, item, "failures", failure_keys, read_failure, g) < 0)
 		return -EINVAL;
 	return read_each(r, item, "failed_moves", miss_keys, read_miss, g);
@@ -541,6 +544,7 @@ static const struct key root_keys[] = {
 	{ "policy", KEY_TEXT, 0, OUTLINE_BYTES_MAX, false },
 	{ "nodes", KEY_ARRAY, 0, OUTLINE_NODES_MAX, true },
 	{ "pools", KEY_ARRAY, 0, OUTLINE_NODES_MAX, false },
+	{ "timed", KEY_ARRAY, 0, TIMED_MAX, false },
 	{ "guests", KEY_ARRAY, 0, OUTLINE_GUESTS_MAX, true },
 	{ 0 },
 };
@@ -593,6 +597,7 @@ static int read_root(struct reading *r, json_t *root)
 	r->m->timing.profile = key_bool(root, "steady", false) ? PROFILE_STEADY : PROFILE_FAST;
 	r->m->timing.ring_ms = (uint32_t)key_number(root, "ring_ms", 0);
 	if (read_policy(r, key_text(root, "policy", NULL)) < 0 ||
+	    outline_timed_in(root, r->m, r->err) < 0 ||
 	    read_each(r, root, "nodes", node_keys, read_node, NULL) < 0 ||
 	    read_each(r, root, "pools", pool_keys, read_pool, NULL) < 0)
 		return -EINVAL;

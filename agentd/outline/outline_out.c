@@ -4,6 +4,7 @@
 
 #include "base/jsonw.h"
 #include "outline_offers.h"
+#include "outline_timed.h"
 #include "policy/device.h"
 #include "policy/job.h"
 #include "policy/lookup.h"
@@ -209,6 +210,7 @@ static void guest_out(struct jsonw *j, const struct model *m, const struct guest
 	if (placed && guest_placed_us(g))
 		jsonw_kv_i64(j, "since_us", guest_placed_us(g));
 	jsonw_kv_str(j, "state", guest_state_text(state));
+	outline_guest_timed_out(j, g);
 	if (g->recovery == RECOVERY_PENDING)
 		jsonw_kv_bool(j, "unrestored", true);
 	jsonw_kv_u64(j, "vcpus", g->vcpus);
@@ -280,6 +282,7 @@ static void cluster_out(const struct model *m, const struct map *listed, const s
 	if (m->timing.profile == PROFILE_STEADY)
 		jsonw_kv_bool(&j, "steady", true);
 	jsonw_kv_i64(&j, "time_us", m->time_us);
+	outline_timed_out(&j, m);
 	jsonw_kv_u64(&j, "version", 1);
 	jsonw_object_end(&j);
 	vec_free(&common);

@@ -183,6 +183,9 @@ static void take_state(struct domain *d, const struct xen_status *s)
 	d->info.state = reboots_in_place(d, s) ? DOMAIN_BEING_CREATED : s->state;
 	if (s->state == DOMAIN_SENT && s->bytes) { /* the caller reports these with the state */
 		d->info.sent_bytes = s->bytes;
+		d->info.resent_bytes = d->info.total_bytes && s->bytes > d->info.total_bytes
+					       ? s->bytes - d->info.total_bytes
+					       : 0;
 		d->info.remaining_bytes = 0;
 		d->info.total_ms = s->total_ms;
 		d->info.downtime_ms = s->downtime_ms;

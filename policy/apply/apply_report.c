@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Executors report what came of their operations, and what happened without any. */
 #include "apply_priv.h"
+#include "policy/predict.h"
 
 #include <string.h>
 
@@ -120,6 +121,8 @@ static void guest_done(struct model *m, const struct operation *op, const struct
 	const struct operation copy = *op;
 	done_fn *next = c->ok ? outcomes[op->kind].done : outcomes[op->kind].failed;
 
+	if (g && g->operation == op->id && c->ok)
+		timed_operation_done(m, g, op->kind);
 	if (g && g->operation == op->id)
 		next(m, g, &copy, c);
 	operation_remove(m, copy.id);
@@ -228,6 +231,8 @@ int apply_report_ready(struct model *m, const struct command *c, struct err *ret
 		return err_set(ret_err, -ESTALE, "guest %s: that was about another process", g->name);
 	if (g->ready == c->ok)
 		return 0;
+	if (c->ok)
+		timed_guest_ready(m, g);
 	g->ready = c->ok;
 	guest_note(m, g, c->ok ? NOTICE(GUEST_READY) : NOTICE(GUEST_NOT_READY));
 	return 0;

@@ -3,6 +3,7 @@
 #include "lost_node.h"
 
 #include "policy/level8.h"
+#include "policy/predict.h"
 
 /* A person's order has put its own reason there. Policy's is the cause of @reason. */
 void history_begin(const struct model *m, struct node *n, const char *reason)
@@ -57,6 +58,8 @@ void history_add(struct model *m, const struct node *n, enum proof_kind proof, c
 	STRCPY(f.text, notice_store(m->level, what).text);
 	if (!proof)
 		count_repeats(m, &f);
+	else if (ordered)
+		timed_node_fenced(m, n);
 	if (!f.repeats)
 		alert_raise_notice(
 			m, proof ? ALERT_NODE_OFF : ALERT_FENCING_FAILED, n->name,

@@ -132,6 +132,7 @@ void operation_order(struct model *m, struct guest *g, enum op_kind kind, const 
 	STRCPY(op->guest, g->name);
 	op->deadline_us = deadline(m, kind, g);
 	g->operation = op->id;
+	g->timed.ordered_us = m->level >= 9 ? m->time_us : 0;
 	g->revision = m->index;
 }
 

@@ -141,6 +141,8 @@ static const struct field command_rows[] = {
 	ROW(123, OPTION, command, web, .of = &web_record, .since = 9),
 	ROW(124, OPTION, command, job_spec, .of = &job_spec_record, .since = 9),
 	ROW(125, BOOL, command, job.compress, .since = 9),
+	ROW(126, U32, command, sent_mib, .since = 9),
+	ROW(127, U32, command, resent_mib, .since = 9),
 };
 const struct record_type command_record = RECORD(command, command_rows);
 

@@ -10,6 +10,8 @@
 
 #include <string.h>
 
+#define RING_US (2200 * US_PER_MS)	/* until the others have a ring without a lost node */
+
 /* ---- what is assumed ---- */
 
 static bool is_lost(const struct whatif *what, uint32_t node)
@@ -26,7 +28,15 @@ static int64_t ring_us(const struct play *p, const struct whatif *what)
 	const struct node *n = what->n_lost ? model_node(p->m, what->lost[0]) : NULL;
 	uint32_t ring_ms = n && n->terms.ring_ms ? n->terms.ring_ms : p->m->timing.ring_ms;
 
-	return ring_ms ? ring_ms * US_PER_MS * 22 / 34 : p->times->ring_us;
+	return ring_ms ? ring_ms * US_PER_MS * 22 / 34 : RING_US;
+}
+
+/* A node may fail at any moment of the token's round. */
+static struct prediction ring_forming(const struct play *p, const struct whatif *what)
+{
+	int64_t us = ring_us(p, what);
+
+	return (struct prediction){ us, us - us / 8, us + us / 8, false };
 }
 
 /* They are down from the beginning; the rest of the cluster hears of it with the new ring. */
@@ -38,7 +48,7 @@ static void down_meanwhile(struct play *p, const struct whatif *what)
 		const struct guest *g = model_guest(p->m, f->name);
 
 		if (g && !play_is_down(g) && g->desired == DESIRED_RUNNING && is_lost(what, g->owner.node))
-			f->down_us += ring_us(p, what);
+			play_add_down(f, ring_forming(p, what));
 	}
 }
 
@@ -59,7 +69,7 @@ static void lose(struct play *p, const struct whatif *what)
 		if (!is_lost(what, *id))
 			vec_push(&ring, *id);
 	down_meanwhile(p, what);
-	play_pass(p, p->now_us + ring_us(p, what));
+	play_pass(p, ring_forming(p, what));
 	p->done_us = p->now_us;
 	at = play_next(p);
 	at.term++;
@@ -116,6 +126,16 @@ static bool lies_on_its_node(const struct model *m, const struct guest *g)
 	return true;
 }
 
+static bool was_started(const struct foretold *f, const char *guest)
+{
+	const struct foretold_step *s;
+
+	vec_each(s, &f->steps)
+		if (s->kind == CMD_GUEST_START && !strcmp(s->subject, guest))
+			return true;
+	return false;
+}
+
 static void note_after(struct play *p)
 {
 	struct foretold_guest *f;
@@ -127,6 +147,8 @@ static void note_after(struct play *p)
 			continue;
 		f->after = now->owner.node;
 		f->state = now->state;
+		if (now->timed.boot_ms && was_started(p->out, f->name))
+			f->boot_us = model_guest(p->from->m, f->name)->timed.boot_ms * US_PER_MS;
 		f->manager = now->manager;
 		f->left = play_is_down(now) || (now->manager == MANAGER_NOBODY && f->before && !f->after);
 		f->stays = is_on_drained(p, now);
@@ -140,13 +162,15 @@ static void note_after(struct play *p)
 					   .text));
 	}
 	p->out->ends_us = p->done_us - p->began_us;
+	p->out->ends_low_us = p->out->ends_us > p->sooner_us ? p->out->ends_us - p->sooner_us : 0;
+	p->out->ends_high_us = p->out->ends_us + p->later_us;
 }
 
 int play(const struct play_from *from, const struct whatif *what, struct foretold *ret, struct err *ret_err)
 {
 	struct foretold out = { .index = from->m->index, .sum = UINT64_C(14695981039346656037) };
 	struct play p = { .from = from, .m = model_copy(from->m), .conf = from->conf,
-			  .times = from->times ? from->times : &foretell_times_default, .began_us = from->now_us,
+			  .began_us = from->now_us,
 			  .now_us = from->now_us, .done_us = from->now_us, .out = &out };
 	int rc;
 
@@ -223,9 +247,9 @@ static void keep_difference(struct foretold *f, const struct foretold *anyway, c
 }
 
 int foretell(const struct model *m, const struct ha_conf *conf, int64_t now_us, const struct whatif *what,
-	     const struct foretell_times *times, struct foretold *ret, struct err *ret_err)
+	     struct foretold *ret, struct err *ret_err)
 {
-	const struct play_from from = { .m = m, .conf = conf, .now_us = now_us, .times = times };
+	const struct play_from from = { .m = m, .conf = conf, .now_us = now_us };
 	struct foretold anyway = { 0 };
 	int rc = play(&from, what, ret, ret_err);
 

@@ -14,17 +14,6 @@
 
 #define ROUNDS_AT_ONCE 1000	/* decisions without any time passing: more would be a circle */
 
-const struct foretell_times foretell_times_default = {
-	.ring_us = 2200 * US_PER_MS,
-	.fence_us = 5 * US_PER_S,
-	.start_us = 300 * US_PER_MS,
-	.stop_us = 5 * US_PER_S,
-	.migrate_us = 300 * US_PER_MS,
-	.migrate_mib_us = 1000,
-	.downtime_ms = 30,
-	.boot_us = 10 * US_PER_S,
-};
-
 struct apply_at play_next(const struct play *p)
 {
 	return (struct apply_at){ p->m->index + 1, p->m->term, p->now_us };
@@ -102,29 +91,46 @@ static void end_step(struct play *p, const char *subject)
 
 /* ---- executors ---- */
 
-static int64_t migration_us(const struct play *p, const struct guest *g)
+/* The guest whose memory @op sends; else NULL. */
+static const struct guest *sent_by(const struct play *p, const struct operation *op)
 {
-	uint32_t most = move_limits(p->m->rules).mib_per_s;
-	int64_t mib_us = most ? US_PER_S / most : 0;
-
-	if (g->last_move.total_ms)
-		return (int64_t)g->last_move.total_ms * US_PER_MS;
-	if (mib_us < p->times->migrate_mib_us)
-		mib_us = p->times->migrate_mib_us;
-	return p->times->migrate_us + (int64_t)g->memory_mib * mib_us;
+	return op && op->kind == OP_SEND ? model_guest(p->m, op->guest) : NULL;
 }
 
-static int64_t duration(const struct play *p, const struct operation *op)
+/* Predictions go by the real history, not by what the play has recorded. */
+static struct migration_prediction migration(const struct play *p, const struct guest *g)
+{
+	uint32_t crowding = PREDICT_ALONE;
+	struct map_iter it = { 0 };
+	const struct operation *op;
+
+	while ((op = map_next(p->m->operations, &it))) {
+		const struct guest *other = sent_by(p, op);
+
+		if (other && other != g && predict_shares_link(g, other->move.from, other->move.target.node))
+			crowding += PREDICT_ALONE;
+	}
+	return predict_migration(p->from->m, g, move_mib_per_s(p->m, g), crowding);
+}
+
+static struct prediction duration(const struct play *p, const struct operation *op)
 {
 	const struct guest *g = op->guest[0] ? model_guest(p->m, op->guest) : NULL;
+	const struct prediction none = { 0 };
 
 	switch (op->kind) {
-	case OP_FENCE: return p->times->fence_us;
-	case OP_STOP: return p->times->stop_us;
-	case OP_SEND: return g ? migration_us(p, g) : 0;
-	case OP_ACTIVATE: return 0;
-	default: return p->times->start_us;
+	case OP_FENCE: return predict_step(p->from->m, TIMED_FENCE, model_node_name(p->m, op->victim));
+	case OP_STOP: return predict_step(p->from->m, TIMED_STOP, op->guest);
+	case OP_PREPARE_IN: return g ? migration(p, g).setup : none;
+	case OP_SEND: return g ? migration(p, g).stream : none;
+	case OP_ACTIVATE: return none;
+	default: return predict_step(p->from->m, TIMED_START, op->guest);
 	}
+}
+
+static int64_t scaled(int64_t us, int64_t times, int64_t by)
+{
+	return by && times != by ? (int64_t)((double)us * (double)times / (double)by) : us;
 }
 
 /* @operation 0: that @guest is ready. */
@@ -160,9 +166,27 @@ static void take_up_operations(struct play *p)
 
 	while ((op = map_next(p->m->operations, &it)))
 		if (!is_due(p, op->id, "") && is_worked_at(p, op)) {
-			vec_push(&p->due, (struct due){ .operation = op->id, .at_us = p->now_us + duration(p, op) });
-			gets_on(p, op, p->now_us + duration(p, op));
+			struct prediction takes = duration(p, op);
+
+			vec_push(&p->due, (struct due){ .operation = op->id, .at_us = p->now_us + takes.us, .takes = takes });
 		}
+}
+
+/* The rest of a stream gets faster when another on its link ends, and slower when one begins. */
+static void share_links(struct play *p)
+{
+	struct due *d;
+
+	vec_each(d, &p->due) {
+		const struct operation *op = model_operation(p->m, d->operation);
+		int64_t before_us = d->takes.us;
+
+		if (!sent_by(p, op))
+			continue;
+		d->takes = duration(p, op);
+		d->at_us = p->now_us + scaled(d->at_us - p->now_us, d->takes.us, before_us);
+		gets_on(p, op, d->at_us);
+	}
 }
 
 /* Only those that somebody may wait for. */
@@ -182,11 +206,13 @@ static void expect_ready(struct play *p)
 	const struct guest *g;
 
 	while (p->m->rules && (g = map_next(p->m->lookup->awake, &it))) {
-		struct due due = { .at_us = p->now_us + p->times->boot_us };
+		struct due due = { 0 };
 
 		if (g->state != GUEST_RUNNING || g->ready || !g->guest_agent || is_due(p, 0, g->name) || !matters_when_ready(p, g))
 			continue;
 		STRCPY(due.ready, g->name);
+		due.takes = predict_step(p->from->m, TIMED_BOOT, g->name);
+		due.at_us = p->now_us + due.takes.us;
 		vec_push(&p->due, due);
 	}
 }
@@ -217,7 +243,7 @@ static void stood_still(struct play *p, const struct guest *g)
 
 	vec_each(f, &p->out->guests)
 		if (!strcmp(f->name, g->name))
-			f->down_us += (int64_t)g->last_move.downtime_ms * US_PER_MS;
+			play_add_down(f, migration(p, g).downtime);
 }
 
 /* A drain must not count on a migration that has failed lately. */
@@ -243,8 +269,9 @@ static void report(struct play *p, const struct operation *op)
 		STRCPY(c.text, SAY("as it did lately (once that is mended: domus guest clear ", op->guest, ")"));
 	}
 	if (op->kind == OP_SEND && g) {
-		c.downtime_ms = g->last_move.index ? g->last_move.downtime_ms : p->times->downtime_ms;
-		c.total_ms = (uint32_t)(migration_us(p, g) / US_PER_MS);
+		c.downtime_ms = (uint32_t)(migration(p, g).downtime.us / US_PER_MS);
+		c.total_ms = (uint32_t)(migration(p, g).stream.us / US_PER_MS);
+		c.sent_mib = g->timed.used_mib;
 		report_loaded(p, g);
 	}
 	apply(p, &c);
@@ -363,7 +390,14 @@ bool play_is_down(const struct guest *g)
 	return g->desired == DESIRED_RUNNING && g->state != GUEST_RUNNING && g->state != GUEST_MIGRATING;
 }
 
-static void count_down(struct play *p, int64_t us)
+void play_add_down(struct foretold_guest *f, struct prediction time)
+{
+	f->down_us += time.us;
+	f->down_low_us += time.low_us;
+	f->down_high_us += time.high_us;
+}
+
+static void count_down(struct play *p, struct prediction time)
 {
 	struct foretold_guest *f;
 
@@ -371,7 +405,7 @@ static void count_down(struct play *p, int64_t us)
 		const struct guest *g = model_guest(p->m, f->name);
 
 		if (g && play_is_down(g))
-			f->down_us += us;
+			play_add_down(f, time);
 	}
 }
 
@@ -404,11 +438,27 @@ static bool at_rest(const struct play *p)
 	return true;
 }
 
-void play_pass(struct play *p, int64_t to_us)
+/* It is as uncertain as the step that ends next. A wait for a timer alone is exact. */
+static struct prediction time_until(const struct play *p, int64_t to_us)
 {
-	if (to_us > p->now_us)
-		count_down(p, to_us - p->now_us);
-	p->now_us = to_us > p->now_us ? to_us : p->now_us;
+	int64_t us = to_us > p->now_us ? to_us - p->now_us : 0;
+	struct due first = { .at_us = INT64_MAX };
+	const struct due *d;
+
+	vec_each(d, &p->due)
+		if (d->at_us < first.at_us)
+			first = *d;
+	return (struct prediction){ us, scaled(us, first.takes.low_us, first.takes.us),
+				    scaled(us, first.takes.high_us, first.takes.us), first.takes.guessed };
+}
+
+void play_pass(struct play *p, struct prediction time)
+{
+	if (time.us)
+		count_down(p, time);
+	p->now_us += time.us;
+	p->sooner_us += time.us - time.low_us;
+	p->later_us += time.high_us - time.us;
 }
 
 /*
@@ -443,13 +493,14 @@ void play_on(struct play *p)
 	for (;;) {
 		decide_all(p);
 		take_up_operations(p);
+		share_links(p);
 		expect_ready(p);
 		next = next_us(p);
 		p->out->at_rest = at_rest(p);
 		if ((p->out->at_rest && next - p->done_us > p->patience_us) || next == INT64_MAX ||
 		    next - p->began_us > FORETELL_HORIZON_US || p->rounds > FORETELL_ROUNDS)
 			return;
-		play_pass(p, next);
+		play_pass(p, time_until(p, next));
 		report_due(p);
 	}
 }

@@ -11,6 +11,7 @@ struct due {
 	uint64_t operation;
 	char ready[MODEL_NAME_MAX];
 	int64_t at_us;
+	struct prediction takes;	/* in all */
 };
 
 /* From where a future begins. */
@@ -18,7 +19,6 @@ struct play_from {
 	const struct model *m;
 	const struct ha_conf *conf;
 	int64_t now_us;
-	const struct foretell_times *times;	/* NULL: the defaults */
 	/* For tests: sees the model after each entry. NULL: nobody looks. */
 	void (*watch)(void *ctx, const struct model *m);
 	void *ctx;
@@ -29,9 +29,9 @@ struct play {
 	struct model *m;		/* ours */
 	struct planner *planner;	/* of the decisions so far */
 	const struct ha_conf *conf;
-	const struct foretell_times *times;
 	int64_t began_us, now_us;
 	int64_t done_us;		/* the last time that something began or ended */
+	int64_t sooner_us, later_us;	/* by so much @now_us may be wrong */
 	int64_t patience_us;		/* policy may wait so long before it does the next thing */
 	struct foretold *out;
 	VEC(struct due) due;
@@ -47,7 +47,8 @@ struct apply_at play_next(const struct play *p);
 /* An entry has been applied. */
 void play_seen(const struct play *p);
 /* Time passes; who is down meanwhile is noted. */
-void play_pass(struct play *p, int64_t to_us);
+void play_pass(struct play *p, struct prediction time);
+void play_add_down(struct foretold_guest *f, struct prediction time);
 /* Policy decides and executors report, until all is at rest. */
 void play_on(struct play *p);
 /* It is to run, and does not. */

@@ -363,7 +363,7 @@ static void forecast(uint32_t nodes, uint32_t guests, const char *needs)
 	struct foretold f;
 	struct err err;
 
-	if (foretell(m, &ha_conf_default, m->time_us, &loss, NULL, &f, &err) < 0 || f.refused || f.steps.n <= guests / nodes)
+	if (foretell(m, &ha_conf_default, m->time_us, &loss, &f, &err) < 0 || f.refused || f.steps.n <= guests / nodes)
 		exit(1);
 	printf("{\"us\": %.2f, \"longest_us\": %.2f, \"steps\": %zu}\n", now_us() - began, longest_decision_us, f.steps.n);
 	foretold_free(&f);

@@ -267,6 +267,7 @@ def tour_cluster(web, api):
     api("DELETE /fences/n3/devices/2")
     api("POST /nodes/n3/replace", successor="n4", status=409)
     assert api("POST /nodes/n3/fence")["state"] == "fenced" and api("GET /fencings")
+    assert "fence" in [step["step"] for step in api("GET /plan/history")["steps"]]
     web.cluster.repair()
     web.cluster.ask("fence", "set", "n3", "none")
     api("POST /nodes/n2/leave")

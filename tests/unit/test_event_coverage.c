@@ -62,6 +62,7 @@ static const char *const bookkeeping[COMMAND_KIND_MAX] = {
 	[CMD_USAGE_TICK] = "a measurement",
 	[CMD_USAGE_BACKUPS] = "a measurement",
 	[CMD_REPORT_DISCOVERED] = "a measurement",
+	[CMD_REPORT_USED] = "a measurement",
 	[CMD_JOB_THRESHOLD] = "a measurement; the run is the news",
 	[CMD_LOAD_ADVICE] = "a measurement; the migration is the news",
 };

@@ -14,7 +14,7 @@ static struct foretold tell(struct arena *a, const struct whatif *what)
 	struct err err;
 
 	model_json(a->m, &before);
-	assert_int_equal(foretell(a->m, &a->conf, a->now, what, NULL, &f, &err), 0);
+	assert_int_equal(foretell(a->m, &a->conf, a->now, what, &f, &err), 0);
 	model_json(a->m, &after);
 	assert_string_equal(buf_cstr(&before), buf_cstr(&after));
 	buf_free(&before);
@@ -128,7 +128,7 @@ static void test_refused(void **state)
 	struct err err;
 
 	(void)state;
-	assert_int_equal(foretell(a->m, &a->conf, a->now, &(struct whatif){ .orders = &start, .n_orders = 1 }, NULL, &f, &err),
+	assert_int_equal(foretell(a->m, &a->conf, a->now, &(struct whatif){ .orders = &start, .n_orders = 1 }, &f, &err),
 			 -ENOENT);
 	assert_true(strstr(err.text, "nobody") != NULL);
 	arena_free(a);
@@ -172,7 +172,7 @@ static void test_order(void **state)
 	arena_guest(a, "db1")->guest_agent = true;
 	f = tell(a, &what);
 	assert_int_equal(guest(&f, "app1")->state, GUEST_RUNNING);
-	assert_true(f.steps.v[1].begins_us - f.steps.v[0].ends_us == foretell_times_default.boot_us);
+	assert_true(f.steps.v[1].begins_us - f.steps.v[0].ends_us == 10 * US_PER_S);
 	foretold_free(&f);
 	arena_free(a);
 }

@@ -40,8 +40,8 @@ static void test_plans_alike(void **state)
 	arena_run(a, "db1", 100, 3);
 	arena_run(a, "db2", 100, 3);
 	copy = read_back(a->m);
-	assert_int_equal(foretell(a->m, &a->conf, a->now, &what, NULL, &here, &err), 0);
-	assert_int_equal(foretell(copy, &a->conf, copy->time_us, &what, NULL, &there, &err), 0);
+	assert_int_equal(foretell(a->m, &a->conf, a->now, &what, &here, &err), 0);
+	assert_int_equal(foretell(copy, &a->conf, copy->time_us, &what, &there, &err), 0);
 	assert_int_equal(here.steps.n, 1);
 	assert_true(here.sum == there.sum);
 	foretold_free(&here);

@@ -275,6 +275,7 @@ static struct model *filled(void)
 	vec_push(&m->members, member);
 	vec_push(&m->ring, 1);
 	vec_push(&m->fencings, (struct fencing){ "n1", "n2", PROOF_FENCED, 1, 2, 3, "it is lost", "off" });
+	vec_push(&m->timed, (struct timed_step){ TIMED_BOOT, "web1", 1, 2, 3, true, 4, 5, 6, 7, 8, 9, 10, true });
 	vec_push(&m->events, e);
 	fill_guest(m);
 	vec_push(&m->templates, (struct guest_template){ .name = "web", .current = 1, .last = 2 });

@@ -160,6 +160,29 @@ static void cell_time(struct text_table *t, int64_t us)
 	text_cell(t, buf_cstr(&text));
 }
 
+static void put_range(struct buf *out, int64_t us, int64_t low_us, int64_t high_us)
+{
+	text_duration(out, us);
+	buf_str(out, " (");
+	text_duration(out, low_us);
+	buf_str(out, " to ");
+	text_duration(out, high_us);
+	buf_str(out, ")");
+}
+
+static void cell_down(struct text_table *t, const struct foretold_guest *g)
+{
+	_cleanup_(buf_free) struct buf text = { 0 };
+
+	if (!g->left && g->down_us)
+		put_range(&text, g->down_us, g->down_low_us, g->down_high_us);
+	if (text.len && g->boot_us) {
+		buf_str(&text, ", then boots for ");
+		text_duration(&text, g->boot_us);
+	}
+	text_cell(t, buf_cstr(&text));
+}
+
 static void show_steps(struct cli *cli, const struct wish *w, const struct foretold *f)
 {
 	static const char *const headers[] = { "AFTER", "STEP", "WHAT", "WHERE", "DONE AFTER", "WHY", NULL };
@@ -227,7 +250,7 @@ static void show_foretold_guests(struct cli *cli, const struct wish *w, const st
 			text_cell(&t, guest_state_text(g->state));
 		else
 			text_cellf(&t, "%s, managed by %s", guest_state_text(g->state), manager_text(g->manager));
-		cell_time(&t, g->left || !g->down_us ? INT64_MAX : g->down_us);
+		cell_down(&t, g);
 		if (with_why)
 			text_cell(&t, what_is_in_the_way(g));
 	}
@@ -274,7 +297,7 @@ static void show_foretold(struct cli *cli, const struct wish *w, const struct fo
 	show_foretold_guests(cli, w, f, left.down || left.stay);
 	add_count(&sum, f->steps.n, "step", " in about ");
 	if (f->steps.n)
-		text_duration(&sum, f->ends_us);
+		put_range(&sum, f->ends_us, f->ends_low_us, f->ends_high_us);
 	add_count(&sum, left.down, "guest", " would be down");
 	add_count(&sum, left.stay, "guest", " would stay on a drained node");
 	if (!f->at_rest)
@@ -303,9 +326,11 @@ static json_t *step_json(const struct model *m, const struct foretold_step *s)
 
 static json_t *guest_json(const struct model *m, const struct foretold_guest *g)
 {
-	return json_pack("{s:s, s:o, s:o, s:s, s:b, s:b, s:o, s:s, s:s}", "name", g->name, "before", node_or_null(m, g->before), "after",
+	return json_pack("{s:s, s:o, s:o, s:s, s:b, s:b, s:o, s:s, s:s, s:o, s:o, s:o}", "name", g->name, "before", node_or_null(m, g->before), "after",
 			 node_or_null(m, g->after), "state", guest_state_text(g->state), "left", (int)g->left, "stays", (int)g->stays, "down_ms",
-			 ms_or_null(g->left ? INT64_MAX : g->down_us), "why", g->why, "manager", manager_text(g->manager));
+			 ms_or_null(g->left ? INT64_MAX : g->down_us), "why", g->why, "manager", manager_text(g->manager),
+			 "down_low_ms", ms_or_null(g->left ? INT64_MAX : g->down_low_us),
+			 "down_high_ms", ms_or_null(g->left ? INT64_MAX : g->down_high_us), "boot_ms", ms_or_null(g->boot_us ?: INT64_MAX));
 }
 
 static void print_json(struct cli *cli, const struct wish *w, const struct foretold *f)
@@ -318,8 +343,9 @@ static void print_json(struct cli *cli, const struct wish *w, const struct foret
 		json_array_append_new(steps, step_json(w->m, s));
 	vec_each(g, &f->guests)
 		json_array_append_new(guests, guest_json(w->m, g));
-	all = json_pack("{s:b, s:o, s:o, s:o, s:b}", "at_rest", (int)f->at_rest, "ends_ms", ms_or_null(f->ends_us), "steps", steps,
-			"guests", guests, "majority", (int)!f->majority.missing);
+	all = json_pack("{s:b, s:o, s:o, s:o, s:b, s:o, s:o}", "at_rest", (int)f->at_rest, "ends_ms", ms_or_null(f->ends_us), "steps", steps,
+			"guests", guests, "majority", (int)!f->majority.missing,
+			"ends_low_ms", ms_or_null(f->ends_low_us), "ends_high_ms", ms_or_null(f->ends_high_us));
 	cli_print_json(cli, &w->stamp, all);
 	json_decref(all);
 }
@@ -348,7 +374,7 @@ static int tell(struct cli *cli, struct wish *w)
 	struct err err;
 	struct left left;
 
-	if (foretell(w->m, &ha_conf_default, w->m->time_us, &what, NULL, &f, &err) < 0)
+	if (foretell(w->m, &ha_conf_default, w->m->time_us, &what, &f, &err) < 0)
 		return cli_error(cli, reply_exit_code(reply_code_of_errno(err.code)), "%s", err.text);
 	if (w->order.kind == CMD_NODE_SHUTDOWN)	/* once the host is off */
 		f.majority = majority_without(w->m, &w->order.node, 1);
@@ -517,6 +543,7 @@ const struct cli_verb cli_plan_verbs[] = {
 	{ "policy", "FILE", 1, 1, OPT(FORCE) | OPT(FROM) | OPT(APPLY) | OPT(CURRENT), "show which guests other rules would move", run_policy, 0 },
 	{ "balance", "", 0, 0, OPT(RULES) | OPT(CURRENT), "show which guests would move for their measured load", plan_balance_run, 0 },
 	{ "job", "JOB", 1, 1, OPT(CURRENT), "show a job's next times, and what a run would do now", job_plan, 0 },
+	{ "history", "", 0, 0, OPT(FROM) | OPT(CURRENT), "compare recent predictions with the actual times", plan_history_run, 0 },
 	{ 0 }
 };
 

@@ -15,6 +15,8 @@ int plan_model(struct cli *cli, struct model **ret, struct reply *ret_stamp);
 /* As plan_model, but of the dormant guests the model need only hold @guest. "": none of them; NULL: all of them. */
 int plan_model_about(struct cli *cli, const char *guest, struct model **ret, struct reply *ret_stamp);
 
+cli_fn plan_history_run;
+
 /* What rules are read for. Each use refuses what the one before refuses, and more. */
 enum policy_use {
 	POLICY_TRIED,		/* a text that cannot be read; with --force every use is this one */

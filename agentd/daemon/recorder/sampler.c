@@ -6,6 +6,7 @@
 #include "hypervisor/host_usage.h"
 #include "policy/node_capacity.h"
 #include "policy/offer.h"
+#include "policy/predict.h"
 #include "policy/text.h"
 
 #include <stdlib.h>
@@ -169,6 +170,28 @@ static void add_guest(struct recorder *r, const struct probe *p, const struct us
 			 sample_between(r, p->series, &(struct usage){ 0 }, now));
 }
 
+static void ignore_outcome(void *ctx, const struct err *err, uint64_t index)
+{
+	(void)ctx;
+	(void)err;
+	(void)index;
+}
+
+/* Plans need it. The next round repeats a report that was lost. */
+static void report_used(struct recorder *r, const char *guest, const struct usage *now)
+{
+	const struct guest *g = model_guest(recorder_model(r), guest);
+	struct command c = { .kind = CMD_REPORT_USED };
+	struct command_id id;
+	struct err err;
+
+	if (!g || !(c.size = predict_used_news(recorder_model(r), g, now->resident_bytes)))
+		return;
+	STRCPY(c.name, g->name);
+	c.epoch = g->owner.epoch;
+	engine_submit(r->conf.engine, &c, ignore_outcome, NULL, &id, &err);
+}
+
 /* After a late answer the counters stay as they were, so the next sample has what this one missed. */
 static void visited(void *ctx, const struct visit_result *result)
 {
@@ -180,6 +203,7 @@ static void visited(void *ctx, const struct visit_result *result)
 		return;
 	if (!result->err.code) {
 		add_guest(r, p, &result->usage);
+		report_used(r, p->guest, &result->usage);
 		p->before = result->usage;
 	}
 	r->sampler.awaited--;

@@ -53,6 +53,7 @@ ROUTE(COMMAND, GET, "/capacity", "capacity", OUTLINE, "Capacity",
 ROUTE(COMMAND, GET, "/capacity/forecast", "capacity --forecast", OUTLINE, "Forecast",
       NAMED("capacity_forecast", "estimate what runs out, and name guests of the wrong size"))
 ROUTE(COMMAND, GET, "/plan/balance", "plan balance", OUTLINE, "BalancePlan")
+ROUTE(COMMAND, GET, "/plan/history", "plan history", OUTLINE, "PlanHistory", .list = "steps")
 ROUTE(COMMAND, GET, "/why/{name}", "why", OUTLINE, "Why",
       TAKES(ARG(NODE, name, "of a guest or a node"), FLAG(current)))
 

@@ -45,8 +45,11 @@ static void read_progress(struct domain *d, const struct json_t *data)
 	const struct json_t *ram = jsonr_object(data, "ram");
 
 	if (ram) {
+		uint64_t covered = (jsonr_u64(ram, "normal") + jsonr_u64(ram, "duplicate")) * jsonr_u64(ram, "page-size");
+
 		d->info.sent_bytes = jsonr_u64(ram, "transferred");
 		d->info.total_bytes = jsonr_u64(ram, "total");
+		d->info.resent_bytes = covered > d->info.total_bytes ? covered - d->info.total_bytes : 0;
 		d->info.remaining_bytes = jsonr_u64(ram, "remaining");
 		qemu_ladder_progress(d, d->info.sent_bytes + jsonr_u64(ram, "duplicate") * jsonr_u64(ram, "page-size"));
 	}

@@ -23,10 +23,15 @@ function Span({ step, totalMs }: { step: Step; totalMs: number }): JSX.Element {
   );
 }
 
+function Range({ lowMs, highMs }: { lowMs: number; highMs: number }): JSX.Element | null {
+  return highMs ? <dd className="range">{`${duration(lowMs)} to ${duration(highMs)}`}</dd> : null;
+}
+
 export function PlanView({ plan }: { plan: Plan }): JSX.Element {
   const stuck = plan.guests.filter((guest) => guest.left || guest.stays);
   const downMs = new Map(plan.guests.map((guest) => [guest.name, guest.down_ms ?? 0]));
-  const longest = Math.max(0, ...downMs.values());
+  const most = (key: "down_ms" | "down_low_ms" | "down_high_ms"): number => Math.max(0, ...plan.guests.map((guest) => guest[key] ?? 0));
+  const longest = most("down_ms");
   const totalMs = Math.max(1, ...plan.steps.map((step) => step.ends_ms ?? 0));
   return (
     <>
@@ -38,10 +43,12 @@ export function PlanView({ plan }: { plan: Plan }): JSX.Element {
           <div>
             <dt>Takes about</dt>
             <dd>{plan.ends_ms === null ? "not known" : duration(plan.ends_ms)}</dd>
+            <Range lowMs={plan.ends_low_ms} highMs={plan.ends_high_ms} />
           </div>
           <div>
             <dt>Downtime about</dt>
             <dd>{stuck.some((guest) => guest.left) ? "unlimited" : longest ? duration(longest) : "none"}</dd>
+            {!stuck.some((guest) => guest.left) && <Range lowMs={most("down_low_ms")} highMs={most("down_high_ms")} />}
           </div>
           <div>
             <dt>Affects</dt>
