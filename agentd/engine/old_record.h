@@ -6,7 +6,7 @@
 #include "base/record.h"
 #include "base/vec.h"
 
-#define OLD_ROWS_MAX 64
+#define OLD_ROWS_MAX 99 /* a part has no more numbers */
 
 /* One part of a record. Good while it is not copied. */
 struct old_record {

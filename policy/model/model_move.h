@@ -48,10 +48,8 @@ struct move {
 	char address[128]; /* where the target listens */
 	bool sent, loaded;
 	uint32_t downtime_ms, total_ms; /* as the hypervisor reported */
-	uint32_t sent_mib,
-		resent_mib; /* likewise; @resent_mib is a part of @sent_mib. Since level 9 */
-	int64_t began_us, deadline_us; /* ledger time */
-	bool drain;                    /* because its node is being drained */
+	int64_t began_us, deadline_us;  /* ledger time */
+	bool drain;                     /* because its node is being drained */
 	char failed
 		[MODEL_TEXT_MAX]; /* of notice_store. While CANCELLING: what failed, and why; while SENDING: the target's objection */
 };
