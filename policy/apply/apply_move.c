@@ -257,8 +257,8 @@ void move_sent(struct model *m, struct guest *g, const struct operation *op,
 	g->move.sent = true;
 	g->move.downtime_ms = c->downtime_ms;
 	g->move.total_ms = c->total_ms;
-	g->move.sent_mib = c->sent_mib;
-	g->move.resent_mib = c->resent_mib;
+	g->timed.sent_mib = c->sent_mib;
+	g->timed.resent_mib = c->resent_mib;
 	operation_end(m, g);
 	hurry(m, g);
 	try_hand_over(m, g);

@@ -81,8 +81,8 @@ static uint32_t link_ms_of(const struct guest *g, uint32_t limit_mib, uint32_t c
 		scan_ms = ms_of((int64_t)g->memory_mib * PREDICT_SCAN_MIB_US);
 
 	ms -= scan_ms < ms / 2 ? scan_ms : ms / 2;
-	if (!ms || !g->move.sent_mib ||
-	    (limit_mib && g->move.sent_mib * INT64_C(100000) / ms / limit_mib >= AT_LIMIT_PERCENT))
+	if (!ms || !g->timed.sent_mib ||
+	    (limit_mib && g->timed.sent_mib * INT64_C(100000) / ms / limit_mib >= AT_LIMIT_PERCENT))
 		return 0;
 	return saturated(ms * PREDICT_ALONE / crowding);
 }
@@ -104,15 +104,15 @@ static void record_migration(struct model *m, struct guest *g)
 		.downtime_ms = saturated(move->downtime_ms),
 		.predicted_downtime_ms = ms_of(p.downtime.us),
 		.setup_ms = g->manner.brakes ? ms_of(p.setup.us) : outside_ms,
-		.sent_mib = saturated(move->sent_mib),
+		.sent_mib = saturated(g->timed.sent_mib),
 		.link_ms = link_ms_of(g, limit_mib, crowding),
 		.plain = g->manner.plain,
 	};
 
 	keep(m, &t, g->name);
-	g->timed.used_mib = saturated((int64_t)move->sent_mib - move->resent_mib);
+	g->timed.used_mib = saturated((int64_t)g->timed.sent_mib - g->timed.resent_mib);
 	g->timed.dirty_kib_per_s =
-		saturated(move->resent_mib * INT64_C(1024) * 1000 / (move->total_ms ?: 1));
+		saturated(g->timed.resent_mib * INT64_C(1024) * 1000 / (move->total_ms ?: 1));
 	g->timed.retry_ms = saturated((int64_t)outside_ms - t.setup_ms);
 }
 

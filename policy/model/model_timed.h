@@ -42,9 +42,10 @@ struct timed_step {
 
 /* What was last seen of one guest. 0: not known. */
 struct guest_timed {
-	uint32_t used_mib;        /* of its present process: the memory that is not zeroes */
-	uint32_t dirty_kib_per_s; /* in its last migration */
-	uint32_t retry_ms;        /* what a first try cost then, for which it was too busy */
+	uint32_t used_mib;             /* of its present process: the memory that is not zeroes */
+	uint32_t dirty_kib_per_s;      /* in its last migration */
+	uint32_t retry_ms;             /* what a first try cost then, for which it was too busy */
+	uint32_t sent_mib, resent_mib; /* of its last stream; the first includes the second */
 	uint32_t boot_ms, stop_ms;
 	int64_t ordered_us; /* of its last operation */
 	int64_t started_us; /* while it boots */

@@ -21,7 +21,7 @@ static int set_up(void **state)
 	struct arena *a = *state = arena_new(3, false);
 
 	a->m->level = 9;
-	arena_rules(a, "prefer a on node n1 weight 100\nprefer b on node n1 weight 100\n");
+	arena_rules(a, "prefer a on node n1 weight 1000\nprefer b on node n1 weight 1000\n");
 	arena_run(a, "a", 500, 1);
 	return 0;
 }

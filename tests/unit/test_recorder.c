@@ -65,6 +65,15 @@ int engine_visit(struct engine *e, const char *guest, const struct visit *visit,
 	return 0;
 }
 
+/* These guests are too small for a report of their memory. */
+int engine_submit(struct engine *e, const struct command *c, engine_done_fn *done, void *ctx,
+		  struct command_id *ret_id, struct err *ret_err)
+{
+	(void)e, (void)done, (void)ctx, (void)ret_id, (void)ret_err;
+	fail_msg("%s is reported", c->name);
+	return -EAGAIN;
+}
+
 static void run_helper(void *ctx)
 {
 	_cleanup_(buf_free) struct buf out = { 0 };

@@ -112,7 +112,7 @@ static void fill_guest(struct model *m)
 	EMPTY(g->dropped);
 	vec_push(&g->dropped, (struct offered){ "flag:pcid" });
 	STRCPY(g->hypervisor, "7.2");
-	g->backups = mem_dup(&(struct backups){ "/b", 1, 1, 1, 1, 1, 1, 1, "/c", true, true, 1, "/d", "id", "no", 1, 1, "job", true, true, { 0 }, { 0 } },
+	g->backups = mem_dup(&(struct backups){ "/b", 1, 1, 1, 1, 1, 1, 1, "/c", true, true, 1, "/d", "id", "no", 1, 1, "job", true, true, true, { 0 }, { 0 } },
 			     sizeof(*g->backups));
 	vec_push(&g->backups->turns, (struct backup_turn){ "job", 1, 1 });
 	vec_push(&g->backups->former, (struct former_name){ "old" });
@@ -228,7 +228,7 @@ static void fill_backups(struct model *m)
 	vec_push(&m->repositories, r);
 	vec_push(&m->repository_tasks,
 		 (struct repository_task){ 1, REPOSITORY_PRUNE, "nas", "web1", "id", "disk0", "job", 1, { { 1 } }, "root", true, true, "done" });
-	vec_push(&m->backup_jobs, (struct backup_job){ "job", "nas", "*", "db", "02:30", 60, "UTC", "UTC0", 1, 1, 1, 1, 1, 1, 1, true, 1, "no" });
+	vec_push(&m->backup_jobs, (struct backup_job){ "job", "nas", "*", "db", "02:30", 60, "UTC", "UTC0", 1, 1, 1, 1, 1, 1, 1, true, true, 1, "no" });
 }
 
 static void fill_users(struct model *m)
