@@ -134,7 +134,7 @@ ports. The source tries the links that work first, each for 3 seconds. For early
 Each node has an X25519 key for each boot in _RUN_/migration.key, and the ledger (the replicated cluster database) holds the public halves. Both agents derive the key of one migration from these.
 So no secret is sent or stored; but a host that can write into an unencrypted corosync ring can issue any request, which *domus check* warns of. Several streams and disks use the target's first address only, and disks take a second port. A qemu-nbd on the source forwards each disk, so that the guest never waits for that connection.
 
-At each end *domus-relay* encrypts the memory with TLS 1.3, because QEMU's own TLS is slow for single pages. It runs in the guest's cgroup as a user of its own, survives a restart of the agent, and ends with its QEMU. The target's confirmation passes through it, so a relay that dies fails the migration. QEMU itself (*tls-creds-psk*) encrypts the disks, and below ledger level 9 the memory too.
+At each end *domus-relay* encrypts the memory with TLS 1.3, because QEMU's own TLS is slow for single pages. It runs in the guest's cgroup as a user of its own, survives a restart of the agent, and ends with its QEMU. The target's confirmation passes through it, so a relay that dies fails the migration. A second relay at each end encrypts the disks. Below ledger level 9, and with several streams, QEMU itself (*tls-creds-psk*) encrypts both.
 
 # THE QEMU DRIVER
 

@@ -38,7 +38,7 @@ You may see these programs in a process list. Do not run them by hand: their arg
 	Reads a configuration for *domus import pacemaker*.
 
 *domus-relay*
-	Encrypts the memory of one migration. See *domus-hypervisor*(7).
+	Encrypts the memory or the disks of one migration. See *domus-hypervisor*(7).
 
 *domus-keep*
 	Writes a backup or a guest's saved memory, and does all I/O in a repository. See *domus-backup*(7).

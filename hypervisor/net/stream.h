@@ -38,6 +38,8 @@ void stream_in_expect_tls(struct stream_in *s);   /* instead of a plain stream *
 void stream_in_expect_relay(struct stream_in *s); /* a plain one of relay.h instead of QEMU's */
 const char *stream_in_host(const struct stream_in *s); /* the first at which it listens */
 uint16_t stream_in_port(const struct stream_in *s);
+int stream_in_listener(
+	const struct stream_in *s);        /* at stream_in_host; borrowed, and non-blocking */
 void stream_in_close(struct stream_in *s); /* accepts NULL */
 
 /* ---- the source ---- */

@@ -185,6 +185,11 @@ uint16_t stream_in_port(const struct stream_in *s)
 	return s->port;
 }
 
+int stream_in_listener(const struct stream_in *s)
+{
+	return s->ears[0].fd;
+}
+
 void stream_in_close(struct stream_in *s)
 {
 	if (!s)

@@ -170,6 +170,7 @@ struct domain {
 		struct child *child;	/* that starts the relay; NULL: @socket is not ours */
 		int socket;		/* for QEMU */
 		stream_out_fn *then;
+		struct child *disks_child; /* that starts the relay of the disks */
 	} tunnel;
 	struct stream_way way;	/* of the last migration that this agent began, at either end */
 	struct err way_failed;	/* the first refusal among the calls that set it up */
@@ -411,7 +412,7 @@ bool qemu_ladder_advance(struct domain *d);
 /* qemu_storage_migration.c */
 unsigned qemu_carry_count(const struct domain *d);
 void qemu_carry_plan(struct domain *d, const struct domain_args *args); /* adds to d->change.plan */
-void qemu_carry_export(struct domain *d, const char *host, uint16_t port);
+void qemu_carry_export(struct domain *d, struct stream_in *second); /* closes @second */
 void qemu_carry_close(struct domain *d);  /* before the guest runs at the target */
 void qemu_carry_begin(struct domain *d);  /* calls qemu_send_memory when the mirrors have caught up */
 void qemu_carry_finish(struct domain *d); /* QEMU waits before the last pass */
@@ -421,7 +422,13 @@ bool qemu_tunnel_is_used(const struct domain *d);
 /* Takes @network. @then gets @d and the socket for QEMU, maybe from inside; after forget or end it is not called. */
 void qemu_tunnel_open(struct domain *d, int network, stream_out_fn *then);
 void qemu_tunnel_forget(struct domain *d); /* a relay that QEMU uses goes on */
-bool qemu_tunnel_end(struct domain *d);	   /* kills it; true once there is none */
+bool qemu_tunnel_end(struct domain *d);	   /* kills both relays; true once there is none */
+/*
+ * Starts the relay of the disks. The target gives its @listener, and gets one for QEMU's server. The source gives -1, and gets
+ * a handle (hidden_socket.h). -1: d->way_failed says why.
+ */
+int qemu_tunnel_disks_open(struct domain *d, int listener);
+bool qemu_tunnel_disks_end(struct domain *d);
 
 /* qemu_incoming.c: the target's end, and what both ends need. */
 bool qemu_address_ok(const char *address);
@@ -448,7 +455,7 @@ void qemu_send_memory(struct domain *d);
 void qemu_send_disks_progress(struct domain *d, uint64_t done, uint64_t all);
 void qemu_send_forget(struct domain *d);
 /* qemu_relay.c. ready: 1 when all have reached the target, 0 before, -EIO when one has ended. */
-void qemu_relay_start(struct domain *d, uint32_t slot);
+void qemu_relay_start(struct domain *d, uint32_t slot, int tunnel); /* its handle, or -1 */
 int qemu_relays_ready(const struct domain *d, struct err *ret_err);
 void qemu_relays_end(struct domain *d);
 

@@ -57,6 +57,8 @@ int qemu_record_write(const char *dir, const struct qemu_record *r, struct err *
 	buf_str(&b, r->carries ? ",\"carries\":true" : "");
 	buf_str(&b, r->confined ? ",\"confined\":true" : "");
 	buf_str(&b, r->pluggable ? ",\"pluggable\":true" : "");
+	if (r->disks_relay_pid)
+		buf_printf(&b, ",\"disks_relay_pid\":%llu,\"disks_relay_start\":%llu", (unsigned long long)r->disks_relay_pid, (unsigned long long)r->disks_relay_start);
 	if (r->relay_pid)
 		buf_printf(&b, ",\"relay_pid\":%llu,\"relay_start\":%llu", (unsigned long long)r->relay_pid, (unsigned long long)r->relay_start);
 	buf_str(&b, r->relocked ? ",\"relocked\":true" : "");
@@ -138,6 +140,8 @@ static int read_root(json_t *root, struct qemu_record *r)
 	read_bool(root, "pluggable", &r->pluggable);
 	read_u64(root, "relay_pid", INT_MAX, &r->relay_pid);
 	read_u64(root, "relay_start", INT64_MAX, &r->relay_start);
+	read_u64(root, "disks_relay_pid", INT_MAX, &r->disks_relay_pid);
+	read_u64(root, "disks_relay_start", INT64_MAX, &r->disks_relay_start);
 	read_bool(root, "relocked", &r->relocked);
 	read_bool(root, "shaped", &r->shaped);
 	read_bool(root, "untuned", &r->untuned);

@@ -27,6 +27,7 @@ struct qemu_record {
 	bool relocked;          /* it has taken the image locks that its command line leaves out */
 	struct tcp_peers peers; /* that it was connected to: the servers of its disks */
 	uint64_t relay_pid, relay_start; /* of its last migration; 0: it had no relay */
+	uint64_t disks_relay_pid, disks_relay_start;
 };
 
 #define QEMU_RECORD_MAX 4096 /* bytes of the file */

@@ -10,7 +10,7 @@ from clusterkit import Cluster, refusal
 from datakit import bare_guest
 from labkit import wait_for
 from shellkit import Shell
-from torture_migrate import Torture, copies, own_pool
+from torture_migrate import Torture, copies, own_pool, relays
 
 # Counts the packets that begin a plain stream (QEVM) and a TLS session.
 LISTEN = """add table inet ear; add chain inet ear in { type filter hook input priority 0; }; flush chain inet ear in
@@ -76,7 +76,13 @@ def test_disks_go_along(cluster: Cluster) -> None:
     assert "snapshots" in refusal(lambda: guest.do("migrate", "n2", "--with-disks")).text
     cluster.ask("snapshot", "delete", "own/far-thin", "old")
 
+    n1.exec("nft", "add table inet nbd; add chain inet nbd in { type filter hook input priority 0; };"
+            "add rule inet nbd in tcp sport 61000-61099 tcp doff 8 @th,256,32 0x4e42444d reject with tcp reset")    # NBD's greeting
+    assert "disks cannot be copied" in refusal(lambda: guest.do("migrate", "n2", "--with-disks", "--plain")).text
+    wait_for(lambda: copies(cluster, "far-*") == 3 * ["n1"], 20, "half a copy stays")
     guest.do("migrate", "n2", "--with-disks")
+    n1.exec("nft", "delete table inet nbd")
+    wait_for(lambda: not relays(n1) + relays(n2), 20, "a relay stays")
     assert guest(read) == sums
     cluster.ask("volume", "delete", "own/gold")
     cluster.ask("node", "drain", "n2", "--with-disks")

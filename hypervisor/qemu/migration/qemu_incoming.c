@@ -69,7 +69,7 @@ static int listen_now(struct domain *d, struct err *ret_err)
 	return 0;
 }
 
-/* For several streams and for disks QEMU has to listen itself: at ports that were free a moment ago. */
+/* For several streams and for disks without a relay QEMU has to listen itself: at ports that were free a moment ago. */
 static int let_qemu_listen(struct domain *d, struct err *ret_err)
 {
 	struct stream_in *second = NULL;
@@ -80,8 +80,7 @@ static int let_qemu_listen(struct domain *d, struct err *ret_err)
 		if (stream_in_open(d->q->loop, &d->listen_hosts, d->info.uuid.b[0], stream_begins, d, &second, ret_err) < 0)
 			return -EADDRINUSE;
 		port = stream_in_port(second);
-		stream_in_close(second);
-		qemu_carry_export(d, stream_in_host(d->listening), port);
+		qemu_carry_export(d, second);
 		snprintf(d->address + len, sizeof(d->address) - len, "+%u", port);
 	}
 	if (d->way.streams > 1) {

@@ -19,7 +19,7 @@ static const char *give_key(struct domain *d, bool source)
 	_cleanup_(buf_free) struct buf key = { 0 }, group = { 0 };
 	struct err *err = &d->way_failed;
 
-	if (!d->way.peer_key[0] || (qemu_tunnel_is_used(d) && !qemu_carry_count(d)))
+	if (!d->way.peer_key[0] || qemu_tunnel_is_used(d))
 		return "";
 	qmp_conn_callf(d->qmp, "object-del", qmp_ignore, NULL, "{s:s}", "id", QEMU_TLS);
 	buf_str(&key, "qemu:");
@@ -33,7 +33,7 @@ static const char *give_key(struct domain *d, bool source)
 			       "qom-type", "tls-creds-psk", "id", QEMU_TLS, "endpoint",
 			       source ? "client" : "server", "dir", qemu_home_name(d, "."),
 			       "priority", QEMU_TLS_PRIORITY);
-	return qemu_tunnel_is_used(d) ? "" : QEMU_TLS;
+	return QEMU_TLS;
 }
 
 static json_t *capabilities(const struct domain *d, bool source)

@@ -10,6 +10,7 @@
 #include <jansson.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #define LOOK_US         (50 * US_PER_MS)
 #define RELAY_LOOK_US   (10 * US_PER_MS)
@@ -76,12 +77,32 @@ void qemu_carry_plan(struct domain *d, const struct domain_args *args)
 	}
 }
 
-void qemu_carry_export(struct domain *d, const char *host, uint16_t port)
+static void serve_by_itself(struct domain *d, struct stream_in *second)
 {
-	qmp_conn_callf(d->qmp, "nbd-server-start", qemu_way_must, d,
-		       "{s:{s:s, s:{s:s, s:o}}, s:s*, s:i}", "addr", "type", "inet", "data", "host",
-		       host, "port", json_sprintf("%u", port), "tls-creds", credentials(d),
+	json_t *address = json_pack("{s:s, s:o}", "host", stream_in_host(second), "port",
+				    json_sprintf("%u", stream_in_port(second)));
+
+	stream_in_close(second);
+	qmp_conn_callf(d->qmp, "nbd-server-start", qemu_way_must, d, "{s:{s:s, s:o}, s:s*, s:i}",
+		       "addr", "type", "inet", "data", address, "tls-creds", credentials(d),
 		       "max-connections", 2 * SPEC_DRIVES_MAX);
+}
+
+static void serve_behind_relay(struct domain *d, struct stream_in *second)
+{
+	int listener = qemu_tunnel_disks_open(d, stream_in_listener(second));
+
+	stream_in_close(second);
+	if (listener < 0)
+		return;
+	qmp_conn_call_fd(d->qmp, "getfd", "{\"fdname\":\"disks\"}", listener, qemu_way_must, d);
+	qmp_conn_callf(d->qmp, "nbd-server-start", qemu_way_must, d, "{s:{s:s, s:{s:s}}}", "addr",
+		       "type", "fd", "data", "str", "disks");
+}
+
+void qemu_carry_export(struct domain *d, struct stream_in *second)
+{
+	(qemu_tunnel_is_used(d) ? serve_behind_relay : serve_by_itself)(d, second);
 	for (uint32_t slot = 0; slot < SPEC_DRIVES_MAX; slot++)
 		if (is_carried(d, slot))
 			qmp_conn_callf(d->qmp, "block-export-add", qemu_way_must, d,
@@ -96,6 +117,7 @@ void qemu_carry_close(struct domain *d)
 {
 	if (!d->record.carries || !d->qmp)
 		return;
+	qemu_tunnel_disks_end(d);
 	qmp_conn_call(d->qmp, "nbd-server-stop", NULL, qmp_ignore, NULL);
 	qemu_copies_end(d, qmp_ignore);
 }
@@ -207,10 +229,13 @@ static void await_relays(void *domain)
 
 void qemu_carry_begin(struct domain *d)
 {
+	int tunnel = qemu_tunnel_is_used(d) ? qemu_tunnel_disks_open(d, -1) : -1;
+
 	env_cancel(&d->q->env, &d->copies.timer);
 	for (uint32_t slot = 0; slot < SPEC_DRIVES_MAX; slot++)
 		if (is_carried(d, slot))
-			qemu_relay_start(d, slot);
+			qemu_relay_start(d, slot, tunnel);
+	close(tunnel);
 	env_timer(&d->q->env, &d->send.mirrors, RELAY_LOOK_US, await_relays, d);
 }
 
