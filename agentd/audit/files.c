@@ -158,16 +158,56 @@ static bool has(const json_t *object, const char *key, const char *value)
 	return !value || !strcmp(jsonr_str(object, key), value);
 }
 
+static bool is_in_time(const struct audit_query *q, int64_t us)
+{
+	return us > 0 && us >= q->since_us && (!q->until_us || us <= q->until_us);
+}
+
 static bool is_wanted(const struct audit_query *q, const json_t *record)
 {
 	const json_t *params = json_object_get(record, "params");
-	int64_t us = time_of(record);
 
-	return record && us >= q->since_us && (!q->until_us || us <= q->until_us) &&
+	return is_in_time(q, time_of(record)) &&
 	       (has(record, "user", q->user) || has(record, "account", q->user) ||
 		has(record, "sudo_user", q->user)) &&
 	       (has(params, "name", q->name) || has(params, "guest", q->name)) &&
 	       has(record, "node", q->node) && !(q->refused && has(record, "outcome", "ok"));
+}
+
+/* What follows @key; NULL unless the line has it exactly once, since a parameter may have it too. */
+static const char *behind_only(const char *line, const char *key)
+{
+	const char *at = strstr(line, key);
+
+	return at && !strstr(at + 1, key) ? at + strlen(key) : NULL;
+}
+
+static int64_t time_in(const char *line, size_t len)
+{
+	const char *digits = behind_only(line, "\"time_us\":");
+	json_auto_t *record = digits ? NULL : parse(line, len);
+
+	return digits ? strtoll(digits, NULL, 10) : time_of(record);
+}
+
+/* False only if no string of the line ends in @text. A line without a backslash has no escapes. */
+static bool may_have(const char *line, const char *text)
+{
+	if (!text || !*text || strchr(line, '\\'))
+		return true;
+	for (const char *at = line; (at = strstr(at, text)); at++)
+		if (at[strlen(text)] == '"')
+			return true;
+	return false;
+}
+
+/* Parsing is most of a search's time, so this rules out what it can without. */
+static bool may_be_wanted(const struct audit_query *q, const char *line)
+{
+	const char *outcome = q->refused ? behind_only(line, "\"outcome\":") : NULL;
+
+	return may_have(line, q->user) && may_have(line, q->name) && may_have(line, q->node) &&
+	       !(outcome && !strncmp(outcome, "\"ok\"", 4));
 }
 
 static void search(const char *directory, const char *file, const struct audit_query *q,
@@ -184,11 +224,10 @@ static void search(const char *directory, const char *file, const struct audit_q
 	if (!f)
 		return;
 	while ((len = getline(&line, &size, f)) > 0) {
-		json_auto_t *record = parse(line, (size_t)len - 1);
+		int64_t us = may_be_wanted(q, line) ? time_in(line, (size_t)len - 1) : 0;
 
-		if (is_wanted(q, record))
-			vec_push(found, ((struct match){ time_of(record),
-							 mem_strndup(line, (size_t)len - 1) }));
+		if (is_in_time(q, us))
+			vec_push(found, ((struct match){ us, mem_strndup(line, (size_t)len - 1) }));
 	}
 	fclose(f);
 }
@@ -201,17 +240,21 @@ static int newest_first(const void *a, const void *b)
 }
 
 /* Empties @found. True: not all of them fit. */
-static bool add_day(matches *found, struct buf *records)
+static bool add_day(const struct audit_query *q, matches *found, struct buf *records)
 {
 	bool is_full = false;
 
 	if (found->n)
 		qsort(found->v, found->n, sizeof(*found->v), newest_first);
 	for (size_t i = 0; i < found->n; i++) {
-		is_full = is_full || records->len + strlen(found->v[i].line) >= AUDIT_PAGE_BYTES;
+		_cleanup_(mem_freep) char *line = found->v[i].line;
+		json_auto_t *record = is_full ? NULL : parse(line, strlen(line));
+
+		if (!is_wanted(q, record))
+			continue;
+		is_full = records->len + strlen(line) >= AUDIT_PAGE_BYTES;
 		if (!is_full)
-			buf_printf(records, "%s%s", records->len ? "," : "", found->v[i].line);
-		free(found->v[i].line);
+			buf_printf(records, "%s%s", records->len ? "," : "", line);
 	}
 	vec_free(found);
 	return is_full;
@@ -230,7 +273,7 @@ void audit_find(const char *directory, const struct audit_query *q, struct buf *
 		if (day >= q->since_us / DAY_US && (!q->until_us || day <= q->until_us / DAY_US))
 			search(directory, l.v[i]->d_name, q, &found);
 		if (i == 0 || day_of(l.v[i - 1]) != day)
-			more = add_day(&found, &records);
+			more = add_day(q, &found, &records);
 	}
 	buf_printf(out, "{\"more\":%s,\"records\":[%s]}", more ? "true" : "false",
 		   buf_cstr(&records));

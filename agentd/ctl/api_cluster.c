@@ -229,6 +229,8 @@ void api_status(void *ctx, struct call *call)
 	api_nodes_json(api, j);
 	jsonw_key(j, "operations");
 	operations_json(engine_model(api->engine), j);
+	if (call->params.brief)
+		api_settled_json(api, call, j);
 	api_timing_json(engine_model(api->engine), j);
 	api_update_json(engine_model(api->engine), j);
 	api_uncovered_json(engine_model(api->engine), j);

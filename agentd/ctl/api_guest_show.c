@@ -7,6 +7,7 @@
 #include "policy/events.h"
 #include "policy/guard.h"
 #include "definitions.h"
+#include "policy/lookup.h"
 #include "policy/pci.h"
 #include "policy/planner.h"
 #include "policy/node_capacity.h"
@@ -184,6 +185,15 @@ static void domain_json(struct api *api, const struct guest *g, struct jsonw *j)
 	jsonw_object_end(j);
 }
 
+static bool is_settled(const struct model *m, const struct guest *g)
+{
+	const struct node *n = model_node(m, g->owner.node);
+
+	if (g->state != GUEST_RUNNING)
+		return guest_is_dormant(g) && !g->wants_move;
+	return g->desired == DESIRED_RUNNING && !g->wants_move && (g->ready || !g->guest_agent) && n && n->state == NODE_ONLINE;
+}
+
 static void guests_json(struct api *api, const struct call *call, bool info, struct jsonw *j)
 {
 	struct map_iter it = { 0 };
@@ -191,7 +201,8 @@ static void guests_json(struct api *api, const struct call *call, bool info, str
 
 	jsonw_array(j);
 	while ((g = map_next(engine_model(api->engine)->guests, &it))) {
-		if (!rights_see_guest(&call->peer, g))
+		if (!rights_see_guest(&call->peer, g) || (call->params.guest[0] && strcmp(call->params.guest, g->name) != 0) ||
+		    (call->params.brief && is_settled(engine_model(api->engine), g)))
 			continue;
 		jsonw_object(j);
 		brief_json(api, &call->peer, g, j);
@@ -209,6 +220,22 @@ static void guests_json(struct api *api, const struct call *call, bool info, str
 void api_guests_json(struct api *api, const struct call *call, struct jsonw *j)
 {
 	guests_json(api, call, false, j);
+}
+
+void api_settled_json(struct api *api, const struct call *call, struct jsonw *j)
+{
+	const struct model *m = engine_model(api->engine);
+	uint64_t counts[GUEST_STATE_MAX] = { 0 };
+	struct map_iter it = { 0 };
+	const struct guest *g;
+
+	while ((g = map_next(m->guests, &it)))
+		counts[g->state] += rights_see_guest(&call->peer, g) && is_settled(m, g);
+	jsonw_key(j, "settled");
+	jsonw_object(j);
+	jsonw_kv_u64(j, "running", counts[GUEST_RUNNING]);
+	jsonw_kv_u64(j, "stopped", counts[GUEST_STOPPED]);
+	jsonw_object_end(j);
 }
 
 void api_guest_list(void *ctx, struct call *call)

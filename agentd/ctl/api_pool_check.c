@@ -14,15 +14,25 @@ struct found {
 	const struct volume_info *volumes;
 	size_t n;
 	uint32_t node;	/* which has looked */
+	struct map *index;	/* "FORMAT/NAME" -> one of @volumes */
 };
 
-/* @v NULL: in whatever format. */
-static const struct volume_info *find(const struct found *f, const char *name, const struct volume *v)
+/* In whatever format. */
+static const struct volume_info *find(const struct found *f, const char *name)
 {
 	for (size_t i = 0; i < f->n; i++)
-		if (!strcmp(f->volumes[i].name, name) && (!v || !strcmp(f->volumes[i].format, v->format)))
+		if (!strcmp(f->volumes[i].name, name))
 			return &f->volumes[i];
 	return NULL;
+}
+
+static struct map *index_of(const struct volume_info *volumes, size_t n)
+{
+	struct map *index = map_new(NULL);
+
+	while (n-- > 0)
+		map_put(index, SAY(volumes[n].format, "/", volumes[n].name), (void *)&volumes[n]);
+	return index;
 }
 
 typedef bool is_wrong_fn(const struct volume *v, const struct volume_info *found);
@@ -71,7 +81,7 @@ static void names_json(const struct model *m, const char *pool, const struct fou
 	jsonw_array(j);
 	while ((v = map_next(m->volumes, &it)))
 		if (!strcmp(v->pool, pool) && v->state == VOLUME_READY && !volume_is_busy(v) && !lies_elsewhere(m, v, f->node) &&
-		    is_wrong(v, find(f, v->name, v)))
+		    is_wrong(v, map_get(f->index, SAY(v->format, "/", v->name))))
 			jsonw_str(j, v->name);
 	jsonw_array_end(j);
 }
@@ -103,7 +113,7 @@ static void listed(void *ctx, const struct err *err, const struct volume_info *v
 	struct call *call = ctx;
 	struct api *api = call_ctx(call);
 	const struct model *m = engine_model(api->engine);
-	struct found found = { volumes, n, 0 };
+	struct found found = { .volumes = volumes, .n = n };
 	const char *pool = call->params.name;
 	struct engine_status s;
 	struct jsonw *j;
@@ -121,6 +131,7 @@ static void listed(void *ctx, const struct err *err, const struct volume_info *v
 	j = call_result(call);
 	jsonw_object(j);
 	found.node = s.node;
+	found.index = index_of(volumes, n);
 	elsewhere_json(m, pool, s.node, j);
 	names_json(m, pool, &found, "larger", is_larger, j);
 	names_json(m, pool, &found, "missing", is_missing, j);
@@ -128,6 +139,7 @@ static void listed(void *ctx, const struct err *err, const struct volume_info *v
 	jsonw_kv_str(j, "pool", pool);
 	names_json(m, pool, &found, "smaller", is_smaller, j);
 	strange_json(m, pool, &found, j);
+	map_free(found.index);
 	jsonw_kv_u64(j, "volumes", n);
 	jsonw_object_end(j);
 	call_answer(call);
@@ -235,8 +247,8 @@ static uint32_t stray_device(const struct model *m)
 static bool check_copy(struct call *call, const struct command *c, const struct found *f, const struct volume_info *found)
 {
 	const struct model *m = engine_model(((struct api *)call_ctx(call))->engine);
-	const struct found rest = { found + 1, (size_t)(f->volumes + f->n - found) - 1, 0 };
-	const struct volume_info *other = find(&rest, c->name, NULL);
+	const struct found rest = { found + 1, (size_t)(f->volumes + f->n - found) - 1, 0, NULL };
+	const struct volume_info *other = find(&rest, c->name);
 	uint32_t stray = stray_device(m);
 
 	if (other && !model_volume(m, c->pool, c->name))
@@ -254,8 +266,8 @@ static void seen(void *ctx, const struct err *err, const struct volume_info *vol
 {
 	struct call *call = ctx;
 	struct api *api = call_ctx(call);
-	const struct found all = { volumes, n, 0 };
-	const struct volume_info *found = find(&all, call->params.name, NULL);
+	const struct found all = { .volumes = volumes, .n = n };
+	const struct volume_info *found = find(&all, call->params.name);
 	struct command c = api_volume_command(api, call, CMD_VOLUME_ADOPT);
 
 	call->abandon = NULL;

@@ -219,6 +219,8 @@ void api_update_alarms(const struct model *m, struct jsonw *j);
 void api_alarms_json(struct api *api, struct jsonw *j);
 void api_nodes_json(struct api *api, struct jsonw *j);
 void api_guests_json(struct api *api, const struct call *call, struct jsonw *j);
+/* The key "settled": how many guests a brief list leaves out. */
+void api_settled_json(struct api *api, const struct call *call, struct jsonw *j);
 
 /* api_history.c: the key "info". */
 void api_info_json(const struct api *api, const struct guest *g, struct jsonw *j);

@@ -12,7 +12,10 @@
  *
  * This file is included with METHOD defined by whoever needs a part of the rows. */
 
-METHOD(STATUS, status, "status", READ, "CLUSTER; usage: as in guest.list", MAY(BOOL, usage))
+METHOD(STATUS, status, "status", READ,
+       "CLUSTER; usage: as in guest.list; brief: the guests that are as requested are only "
+       "counted, in settled:{running, stopped}",
+       MAY(BOOL, usage), MAY(BOOL, brief))
 METHOD(CHECK, check, "check", READ,
        "{node, errors, warnings, notes, findings:[{severity, about, what, why, do}]}: what is set "
        "up unwisely on this node, and in the cluster as it sees it")
@@ -389,8 +392,9 @@ METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node 
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), KEY)
 
 METHOD(GUEST_LIST, guest_list, "guest.list", READ,
-       "[GUEST]; usage: asks all nodes, and gives each guest the key usage (see top in domus(8))",
-       MAY(BOOL, usage))
+       "[GUEST]; usage: asks all nodes, and gives each guest the key usage (see top in domus(8)); "
+       "guest: only that one",
+       MAY(BOOL, usage), MAY(NAME, guest))
 METHOD(GUEST_HISTORY, guest_history, "guest.history", READ, "HISTORY of one guest",
        NEEDS(NAME, name), MAY_NUMBER(since_us, 1, INT64_MAX), MAY_NUMBER(until_us, 1, INT64_MAX),
        MAY_NUMBER(points, 2, PROTO_POINTS_MAX))

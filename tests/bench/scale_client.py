@@ -6,6 +6,7 @@
     scale_client.py orders N        gives N orders, one after the other
     scale_client.py watch           asks the next agent that starts here until that agent is current and at rest
     scale_client.py time WORD...    runs domus with these words; {} stands for the number of the run
+    scale_client.py once WORD...    runs it once, and tells the size of its output too
 """
 
 from __future__ import annotations
@@ -15,6 +16,7 @@ import statistics
 import subprocess
 import sys
 import time
+import uuid
 from pathlib import Path
 
 sys.dont_write_bytecode = True
@@ -52,8 +54,8 @@ def order(client: Client, method: str, all_params: list[dict]) -> None:
 
 
 def definition(name: str) -> dict:
-    """The parameters of guest.define."""
-    return {"spec": {"name": name, "memory_mib": 64, "disks": [{"volume": name}], "nics": [{"bridge": "br0"}]}}
+    """The parameters of guest.define. The uuid is that of bench_tasks.uuid_of."""
+    return {"spec": {"name": name, "uuid": str(uuid.uuid5(uuid.NAMESPACE_OID, name[1:])), "memory_mib": 64, "disks": [{"volume": name}], "nics": [{"bridge": "br0"}]}}
 
 
 def fill(first: str, end: str) -> None:
@@ -111,5 +113,11 @@ def time_command(*words: str) -> float:
     return statistics.median(took)
 
 
+def run_once(*words: str) -> tuple[float, int]:
+    began = time.monotonic()
+    output = subprocess.check_output(["domus", *words], stdin=subprocess.DEVNULL)
+    return time.monotonic() - began, len(output)
+
+
 if __name__ == "__main__":
-    print(json.dumps({"fill": fill, "orders": orders, "watch": watch, "time": time_command}[sys.argv[1]](*sys.argv[2:])))
+    print(json.dumps({"fill": fill, "orders": orders, "watch": watch, "time": time_command, "once": run_once}[sys.argv[1]](*sys.argv[2:])))

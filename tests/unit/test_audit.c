@@ -64,6 +64,22 @@ static void test_pages_and_filters(void **state)
 	assert_int_equal(count(&t, (struct audit_query){ .refused = true }), 0);
 }
 
+static void test_parameters_cannot_hide_a_record(void **state)
+{
+	_cleanup_(temp_close) struct temp t = { 0 };
+
+	(void)state;
+	assert_int_equal(temp_open(&t, "/var/tmp", "domus-test"), 0);
+	audit_store(t.path,
+		    "{\"params\":{\"outcome\":\"ok\",\"time_us\":1,\"name\":\"\\u0061\"},"
+		    "\"outcome\":\"denied\",\"time_us\":900}\n{\"params\":{\"to\":\"a\"},\"time_"
+		    "us\":800}\n",
+		    NULL);
+	assert_int_equal(
+		count(&t, (struct audit_query){ .since_us = 500, .name = "a", .refused = true }),
+		1);
+}
+
 static void test_damage_and_floods_cost_nothing_else(void **state)
 {
 	_cleanup_(temp_close) struct temp t = { 0 };
@@ -98,6 +114,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_pages_and_filters),
+		cmocka_unit_test(test_parameters_cannot_hide_a_record),
 		cmocka_unit_test(test_damage_and_floods_cost_nothing_else),
 		cmocka_unit_test(test_old_days_go),
 	};

@@ -202,7 +202,8 @@ static int gather_everywhere(struct cli *cli, const char *name, struct backup_vi
 int backup_gather(struct cli *cli, const char *guest, const char *in, struct backup_view *view)
 {
 	_cleanup_(reply_clear) struct reply r = { 0 };
-	int ret = in ? 0 : cli_call(cli, METHOD_GUEST_LIST, NULL, &r);
+	json_auto_t *only = guest ? json_pack("{s:s}", "guest", guest) : NULL;
+	int ret = in ? 0 : cli_call_filtered(cli, METHOD_GUEST_LIST, json_copy(only), &r);
 
 	if (ret)
 		return ret;
@@ -216,8 +217,11 @@ int backup_gather(struct cli *cli, const char *guest, const char *in, struct bac
 		return cli_fail(cli, REPLY_DENIED,
 				"backup %s: permission denied: a user with groups sees no backups",
 				cli->verb->name);
-	view->guests =
-		in ? ask_if_possible(cli, view, METHOD_GUEST_LIST, NULL) : json_incref(r.result);
+	if (in) /* an agent that knows repositories knows that filter */
+		view->guests = ask_if_possible(cli, view, METHOD_GUEST_LIST,
+					       view->repositories ? json_copy(only) : NULL);
+	else
+		view->guests = json_incref(r.result);
 	view->guest = guest ? cli_member(view->guests, "name", guest) : NULL;
 	return in ? gather_in(cli, guest, in, view) : gather_everywhere(cli, guest, view);
 }

@@ -129,6 +129,8 @@ static void guests(struct cli *cli, const struct reply *r)
 	_cleanup_(buf_free) struct buf sum = { 0 };
 	size_t counts[ARRAY_SIZE(states)] = { 0 }, i;
 
+	for (size_t k = 0; k < ARRAY_SIZE(states); k++)
+		counts[k] = (size_t)cli_int(json_object_get(r->result, "settled"), states[k]);
 	json_array_foreach(json_object_get(r->result, "guests"), i, guest) {
 		bool fine = is_as_wanted(guest, json_object_get(r->result, "nodes"));
 
@@ -162,7 +164,7 @@ static void without_backups(struct cli *cli, const json_t *names)
 static int show_status(struct cli *cli)
 {
 	struct reply r;
-	int ret = cli_call_filtered(cli, METHOD_STATUS, cli_flag(cli, OPT_JSON) ? json_pack("{s:b}", "usage", 1) : NULL, &r);
+	int ret = cli_call_filtered(cli, METHOD_STATUS, json_pack("{s:b}", cli_flag(cli, OPT_JSON) ? "usage" : "brief", 1), &r);
 
 	if (ret == 0 && !cli_json(cli, &r)) {
 		if (!r.current)

@@ -189,7 +189,8 @@ static int run_audit(struct cli *cli)
 {
 	_cleanup_(search_clear) struct search s = { .cli = cli, .found = json_object() };
 	_cleanup_(reply_clear) struct reply status = { 0 }, here = { 0 };
-	int ret = cli_call(cli, METHOD_STATUS, NULL, &status) ?: make_query(&s, status.now_us);
+	int ret = cli_call_filtered(cli, METHOD_STATUS, json_pack("{s:b}", "brief", 1), &status)
+			  ?: make_query(&s, status.now_us);
 
 	if (ret)
 		return ret;
