@@ -61,6 +61,7 @@ bench-policy: $(B)/bin/domus-bench-policy
 bench-scale:
 	+@$(MAKE) --no-print-directory all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/bench_scale.py
+	@BUILD=$(abspath $(B)) RUNS=$(RUNS) $(PYTHON) tests/bench/scale_records.py
 
 # The history of load with 100 running guests, and an agent's memory: RUNS=N of each.
 BENCHES += bench-tasks
@@ -84,6 +85,14 @@ bench-keep:
 	@packaging/deps.sh install ocf
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@set -e; for part in tests/bench/keep_*.py; do BUILD=$(abspath $(B)) $(PYTHON) $$part; done
+
+# Failovers beside Pacemaker, and the errors of plans.
+BENCHES += bench-speed
+.PHONY: bench-speed
+bench-speed:
+	@packaging/deps.sh install ocf
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@set -e; for part in tests/bench/speed_*.py; do BUILD=$(abspath $(B)) $(PYTHON) $$part; done
 
 # More than an hour, so not a part of make bench. ARGS="--only times" takes five minutes.
 .PHONY: bench-guard
