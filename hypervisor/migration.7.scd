@@ -9,7 +9,7 @@ domus-migration - live migration of guests and their local disks
 # DESCRIPTION
 
 *domus guest migrate* _GUEST_ [_NODE_] moves a running guest to another node. If the migration fails, the guest keeps running on the source.
-*guest show* reports the duration and the downtime of the last migration (*last_move* in JSON).
+*guest show* reports the duration and the downtime of the last migration (*last_move* in JSON). The duration is that of the memory's stream, or of a whole storage migration. *plan history* includes the setup.
 
 Guests in the same colocation group (a *together* rule in *domus-rules*(5)) migrate with the guest, and the command waits for all of them.
 

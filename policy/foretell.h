@@ -48,6 +48,7 @@ struct foretold {
 	VEC(struct foretold_guest) guests;	/* by name */
 	int64_t ends_us;		/* when all is at rest */
 	int64_t ends_low_us, ends_high_us;
+	bool guessed;			/* the history tells too little of some step */
 	size_t refused;			/* orders of policy: always 0, or it has a fault */
 	bool at_rest;			/* false: it was not within FORETELL_HORIZON_US or FORETELL_ROUNDS */
 	struct majority majority;	/* after the loss; while it is missing no step is taken */

@@ -241,7 +241,7 @@ void job_report(struct job *j, const char *detail)
 		c.total_ms = info.total_ms;
 		c.too_busy = !c.ok && j->asked && info.too_busy;
 		if (j->x->conf.model->level >= 9) {
-			c.sent_mib = (uint32_t)(info.sent_bytes >> 20);
+			c.sent_mib = (uint32_t)((info.sent_bytes + (1 << 20) - 1) >> 20);
 			c.resent_mib = (uint32_t)(info.resent_bytes >> 20);
 		}
 	}

@@ -300,6 +300,8 @@ void move_activated(struct model *m, struct guest *g, const struct operation *op
 	miss_forget(g, g->owner.node);
 	if (!g->move.drain)
 		g->home = 0;	/* a person wants it here */
+	if (m->level >= 9 && g->manner.with_disks)	/* the hypervisor counts only the memory's stream */
+		g->move.total_ms = (uint32_t)((m->time_us - g->move.began_us) / US_PER_MS);
 	g->last_move = (struct last_move){ .from = g->move.from,
 					   .to = g->owner.node,
 					   .downtime_ms = g->move.downtime_ms,

@@ -6,7 +6,8 @@
 #include "policy/predict.h"
 
 #define BOOT_MAX_US      (900 * US_PER_S) /* a guest agent that answers later was installed meanwhile */
-#define AT_LIMIT_PERCENT 75 /* a stream that comes so near its limit tells nothing of the link */
+#define LINK_LEAST_MIB   16               /* a shorter stream tells nothing of the link */
+#define AT_LIMIT_PERCENT 75               /* nor does one that comes so near its limit */
 
 static uint32_t saturated(int64_t value)
 {
@@ -81,7 +82,7 @@ static uint32_t link_ms_of(const struct guest *g, uint32_t limit_mib, uint32_t c
 		scan_ms = ms_of((int64_t)g->memory_mib * PREDICT_SCAN_MIB_US);
 
 	ms -= scan_ms < ms / 2 ? scan_ms : ms / 2;
-	if (!ms || !g->timed.sent_mib ||
+	if (!ms || g->timed.sent_mib < LINK_LEAST_MIB ||
 	    (limit_mib && g->timed.sent_mib * INT64_C(100000) / ms / limit_mib >= AT_LIMIT_PERCENT))
 		return 0;
 	return saturated(ms * PREDICT_ALONE / crowding);

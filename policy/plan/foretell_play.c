@@ -457,6 +457,7 @@ void play_pass(struct play *p, struct prediction time)
 	if (time.us)
 		count_down(p, time);
 	p->now_us += time.us;
+	p->out->guessed |= time.guessed;
 	p->sooner_us += time.us - time.low_us;
 	p->later_us += time.high_us - time.us;
 }

@@ -164,7 +164,7 @@ static struct prediction predict_stream(const struct model *m, const struct gues
 	if (link)
 		us = transfer_us(g, link * PREDICT_ALONE / crowding, limit_mib) +
 		     (int64_t)g->memory_mib * PREDICT_SCAN_MIB_US;
-	else if (g->last_move.total_ms && !g->timed.used_mib)
+	else if (g->last_move.total_ms && m->level < 9)
 		us = g->last_move.total_ms * US_PER_MS;
 	else
 		us = GUESS_STREAM_US + transfer_us(g, GUESS_MIB_PER_S * INT64_C(1024), limit_mib);

@@ -42,13 +42,13 @@ If *guest_agent* is on and the QEMU guest agent responds, the guest's file syste
 
 Windows counts that freeze as a full VSS backup, which breaks SQL Server's own differential backups. In the guest, set the DWORD _VssOption_ to 5 (copy only) in the registry key of the service "QEMU Guest Agent VSS Provider", as the answers of *guest install* do. Or run *domus guest set* _GUEST_ *backup_freeze=off*.
 
-A backup is incremental, based on the guest's previous backup in that repository. While the guest keeps running, also through a migration, Domus reads only the blocks that it has written. These dirty bitmaps exist for up to four backup targets per guest.
+A backup is incremental, based on the guest's previous backup in that repository. While the guest keeps running, also through a migration, Domus reads only the blocks that it has written. These dirty bitmaps exist for up to four backup targets per guest. Such a backup does not read its chain, so give jobs a *verify* interval.
 
-After a stop or a crash, for a stopped guest, and under Xen, Domus reads the whole disk. It stores the blocks of 64 KiB whose checksums differ from the previous backup's. This also finds changes that were made outside Domus. It takes up to 416 MiB of the host's memory for each TiB of data.
+After a stop or a crash, for a stopped guest, and under Xen, Domus verifies the previous backup and reads the whole disk. It stores the blocks of 64 KiB whose checksums differ from the previous backup's. This also finds changes that were made outside Domus. It takes up to 416 MiB of the host's memory for each TiB of data.
 
-A disk is copied in full when it is new or has grown, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Without a bitmap it is also copied in full if the previous backup belongs to another guest or cluster, or if its chain is from an earlier release or has damaged checksums. Zeroes and holes take no space. Use *--full* for a backup that must not depend on older ones.
+A disk is copied in full when it is new or has grown, after the guest was renamed, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Without a bitmap it is also copied in full if the previous backup belongs to another guest or cluster, or if its chain is from an earlier release or damaged. Zeroes and holes take no space. Use *--full* for a backup that must not depend on older ones.
 
-*--compress*, or a job's *compress=yes*, compresses each block with zstd, which takes up to one CPU for each disk. A chain may mix compressed and uncompressed backups.
+*--compress*, or a job's *compress=yes*, compresses each block with zstd, which takes up to one CPU for each disk. A chain may mix compressed and uncompressed backups; *backup show* tells which one is. *backup schedule* does not compress.
 
 Backups use copy-before-write: a block is backed up before the guest may overwrite it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s.
 

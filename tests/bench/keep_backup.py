@@ -3,7 +3,7 @@
 
 backup.ratio_qemu_img   a full backup of a running guest with random data, by `qemu-img convert` of that disk and `sync` of its copy
 backup.second_percent   the next backup, after the guest has overwritten 1 % in ten places
-backup.stopped_percent  a backup of the stopped guest, which compares all checksums
+backup.stopped_percent  a backup of the stopped guest, which verifies the chain and compares all checksums
 restore.ratio_qemu_img  a restore of the full backup, by `qemu-img convert` of its file and `sync`; the file is not cached
 restore.golden_ratio    from `guest start` until the shell sees its card: a thin clone of a saved template, by a boot of that clone
 """

@@ -55,7 +55,7 @@ def test_a_life_of_backups(cluster: Cluster) -> None:
     assert cluster.guest("twin")["uuid"] != cluster.guest("kept")["uuid"]
     guest.backup("restore", first["id"], "--only", "disk0", "--as", "lone")
     assert same(cluster.disk("lone").read_bytes(), oldest)
-    assert "deleted together" in str(refusal(lambda: guest.backup("delete", guest.backup("show")["id"])))
+    assert "deleted only" in str(refusal(lambda: guest.backup("delete", guest.backup("show")["id"])))
 
     guest.do("destroy")
     assert guest.again("--full") == [False, False]
@@ -123,4 +123,7 @@ def test_a_stop_costs_only_the_changed_blocks(cluster: Cluster) -> None:
     assert guest.again() == [False]
     assert "--force" in refusal(lambda: guest.backup("delete", full)).text
     guest.backup("delete", full, "--force")
-    assert len(guest.backup("list")) == 1
+    [only] = guest.backup("list")
+    with (guest.place / "stops" / only["id"] / "disk0.qcow2").open("r+b") as file:
+        file.write(b"damage")
+    assert guest.again() == [False]

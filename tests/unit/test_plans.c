@@ -457,5 +457,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = { cmocka_unit_test(test_plans), cmocka_unit_test(test_whys), cmocka_unit_test(test_cover) };
 
+	setenv("TZ", "UTC", 1);
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -204,7 +204,7 @@ int backup_delete(struct cli *cli)
 	if (has_full(&view))
 		return cli_error(
 			cli, EXIT_REFUSED,
-			"backup delete: %s is incremental, and is deleted together with its "
+			"backup delete: %s is incremental, and can be deleted only with its "
 			"full backup %s",
 			cli_str(backup, "id"), cli_str(backup, "full"));
 	ret = check_dependents(cli, &view)

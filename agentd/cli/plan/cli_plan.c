@@ -298,6 +298,8 @@ static void show_foretold(struct cli *cli, const struct wish *w, const struct fo
 	add_count(&sum, f->steps.n, "step", " in about ");
 	if (f->steps.n)
 		put_range(&sum, f->ends_us, f->ends_low_us, f->ends_high_us);
+	if (f->steps.n && f->guessed)
+		buf_str(&sum, ", partly guessed");
 	add_count(&sum, left.down, "guest", " would be down");
 	add_count(&sum, left.stay, "guest", " would stay on a drained node");
 	if (!f->at_rest)
@@ -343,9 +345,9 @@ static void print_json(struct cli *cli, const struct wish *w, const struct foret
 		json_array_append_new(steps, step_json(w->m, s));
 	vec_each(g, &f->guests)
 		json_array_append_new(guests, guest_json(w->m, g));
-	all = json_pack("{s:b, s:o, s:o, s:o, s:b, s:o, s:o}", "at_rest", (int)f->at_rest, "ends_ms", ms_or_null(f->ends_us), "steps", steps,
+	all = json_pack("{s:b, s:o, s:o, s:o, s:b, s:o, s:o, s:b}", "at_rest", (int)f->at_rest, "ends_ms", ms_or_null(f->ends_us), "steps", steps,
 			"guests", guests, "majority", (int)!f->majority.missing,
-			"ends_low_ms", ms_or_null(f->ends_low_us), "ends_high_ms", ms_or_null(f->ends_high_us));
+			"ends_low_ms", ms_or_null(f->ends_low_us), "ends_high_ms", ms_or_null(f->ends_high_us), "guessed", (int)f->guessed);
 	cli_print_json(cli, &w->stamp, all);
 	json_decref(all);
 }

@@ -85,14 +85,21 @@ static json_t *chain_with_sums(const struct keep *k, const json_t *list, const j
 	return NULL;
 }
 
-/* False: there is no way to find what has changed since @last. */
-static bool choose_method(const struct keep *k, const json_t *list, const json_t *last,
-			  json_t *disk)
+/*
+ * False: @disk cannot build on the newest backup. Equal checksums say nothing of a file that has decayed since,
+ * so a comparison verifies the chain. That costs no more than the full backup that it saves.
+ */
+static bool choose_method(const struct keep *k, int shelf, const json_t *list, json_t *disk)
 {
+	const json_t *last = json_array_get(list, 0);
+	json_auto_t *chain = NULL;
+
 	if (HAS(jsonr_object(disk, "since"), jsonr_str(last, "id")))
 		return json_object_set(disk, "bitmap", json_true()) == 0;
 	return has_same_owner(last, k->manifest) &&
-	       json_object_set_new(disk, "compare", chain_with_sums(k, list, last, disk)) == 0;
+	       (chain = chain_with_sums(k, list, last, disk)) &&
+	       shelf_check(shelf, list, last, jsonr_str(disk, "name"), true, NULL) == 0 &&
+	       json_object_set(disk, "compare", chain) == 0;
 }
 
 bool place_prepare(struct keep *k)
@@ -116,7 +123,7 @@ bool place_prepare(struct keep *k)
 			may_follow(k, list, last) &&
 			jsonr_u64(disk_in(last, disk), "size") == jsonr_u64(disk, "size") &&
 			shelf_check(shelf, list, last, jsonr_str(disk, "name"), false, NULL) == 0 &&
-			choose_method(k, list, last, disk);
+			choose_method(k, shelf, list, disk);
 
 		json_object_set_new(disk, "changes", json_boolean(changes));
 		any_bitmap |= HAS(disk, "bitmap");
