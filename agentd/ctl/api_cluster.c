@@ -54,7 +54,7 @@ static void disarmed_json(const struct model_disarmed *d, struct jsonw *j)
 	jsonw_object_end(j);
 }
 
-static void ledger_json(struct api *api, const struct engine_status *s, struct jsonw *j)
+static void ledger_json(struct api *api, const struct engine_status *s, bool brief, struct jsonw *j)
 {
 	const struct model *m = engine_model(api->engine);
 	char digest[65];
@@ -63,7 +63,7 @@ static void ledger_json(struct api *api, const struct engine_status *s, struct j
 	jsonw_kv_str(j, "cluster", m->cluster);
 	jsonw_kv_u64(j, "committed", s->ledger.committed);
 	jsonw_kv_bool(j, "current", s->current);
-	jsonw_kv_str(j, "digest", engine_digest(api->engine, digest));
+	jsonw_kv_str(j, "digest", brief ? "" : engine_digest(api->engine, digest));
 	disarmed_json(&m->disarmed, j);
 	forced_json(&m->forced, j);
 	jsonw_kv_u64(j, "id", s->node);
@@ -222,7 +222,7 @@ void api_status(void *ctx, struct call *call)
 	jsonw_object(j);
 	jsonw_key(j, "alarms");
 	api_alarms_json(api, j);
-	ledger_json(api, &s, j);
+	ledger_json(api, &s, call->params.brief, j);
 	jsonw_key(j, "guests");
 	api_guests_json(api, call, j);
 	jsonw_key(j, "nodes");

@@ -13,7 +13,8 @@
  * This file is included with METHOD defined by whoever needs a part of the rows. */
 
 METHOD(STATUS, status, "status", READ,
-       "CLUSTER; usage: as in guest.list; brief: the guests that are as requested are only "
+       "CLUSTER; usage: as in guest.list; brief: digest is empty, and the guests that are as "
+       "requested are only "
        "counted, in settled:{running, stopped}",
        MAY(BOOL, usage), MAY(BOOL, brief))
 METHOD(CHECK, check, "check", READ,

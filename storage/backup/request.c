@@ -255,7 +255,7 @@ static int delete (const struct work *w)
 		return -ENOENT;
 	if (strcmp(full, jsonr_str(backup, "id")) != 0 && shelf_find(there, "id", full))
 		return err_set(w->err, -EINVAL,
-			       "%s is incremental, and is deleted together with its full backup %s",
+			       "%s is incremental, and can be deleted only with its full backup %s",
 			       jsonr_str(backup, "id"), full);
 	if (delete_chain(w, all, backup, &deleted, w->err) < 0)
 		return -EIO;
