@@ -86,7 +86,7 @@ Until its next reboot or migration, an adopted guest cannot be backed up while i
 :  yes; a paused guest runs for a moment
 |  Backups and snapshots
 :  yes
-:  full backups; snapshots of stopped guests
+:  backups read whole disks; snapshots of stopped guests
 |  Raw files, LVM, DRBD
 :  yes
 :  yes
@@ -116,7 +116,7 @@ Debian's Xen cannot migrate PV guests. *migrate*, *plan* and *drain* say so; *no
 
 # BACKUPS
 
-A running guest is read from device-mapper snapshots of all its disks, taken at one moment. The backup is crash-consistent, and always full.
+A running guest is read from device-mapper snapshots of all its disks, taken at one moment. The backup is crash-consistent. It reads all of each disk, and stores what has changed.
 
 The snapshots keep what the guest overwrites meanwhile in _/var/tmp_ of its node. They reserve the disks' size there, but at most a quarter of the free space. If the guest writes more, the backup fails and the guest goes on. During a backup the disks take no discards; a Linux guest that tries one stops using them until it reboots or migrates.
 
