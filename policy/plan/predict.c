@@ -29,7 +29,7 @@ struct values {
 };
 
 #define each_newest(t, m, wanted) \
-	for (const struct timed_step *t = NULL; (t = older(m, wanted, t));)
+	for (const struct timed_step *(t) = NULL; ((t) = older(m, wanted, t));)
 
 static const struct timed_step *older(const struct model *m, enum timed_kind kind,
 				      const struct timed_step *than)

@@ -25,7 +25,7 @@
 #define FEATURE_COMPRESSION_TYPE 8
 #define EXTENSION_BACKING_FORMAT 0xe2792aca
 
-#define PACKED_MAX (QCOW2_BLOCK / 16 * 15) /* a smaller gain is not worth decompressing */
+#define PACKED_MAX ((size_t)QCOW2_BLOCK / 16 * 15) /* a smaller gain is not worth decompressing */
 
 /* Big-endian. */
 struct header {

@@ -34,7 +34,8 @@ function jobRequest({ text, number, needed, flag }: Values): Request {
     compress: flag("compress") ? "yes" : "no",
     enabled: flag("enabled") ? "yes" : "no",
   };
-  const body = { ...shared, repository: needed("repository"), keep_last, every_min, mib_per_s, verify_days, compress: flag("compress"), disabled: !flag("enabled") };
+  const flags = { compress: flag("compress"), disabled: !flag("enabled") };
+  const body = { ...shared, ...flags, repository: needed("repository"), keep_last, every_min, mib_per_s, verify_days };
   const words = [needed("name"), ...settings({ ...shared, ...renamed }), `--to=${text("repository") ?? ""}`];
   return { ...request("backup_job_set", { name: needed("name") }, body), words };
 }
