@@ -40,6 +40,7 @@ def pytest_configure() -> None:
     """A terminated run ends like an interrupted one, so that its labs are taken down. execnet may run a worker in another thread."""
     if threading.current_thread() is threading.main_thread():
         signal.signal(signal.SIGTERM, signal.default_int_handler)
+        signal.signal(signal.SIGINT, signal.default_int_handler)    # a shell's & ignores it, and a test's Ctrl-C would never arrive
     sanitizers.redirect(REPORTS)
 
 
