@@ -77,6 +77,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "plan drain": ("n1", {REFUSED}),
     "plan shutdown": ("n1", {REFUSED}),
     "plan fail": ("n1", {REFUSED}),
+    "plan history": ("", set()),
     "plan start": ("web1", {REFUSED}),
     "plan migrate": ("web1", {REFUSED}),
     "plan policy": ("/srv/domus/rules", set()),
