@@ -712,8 +712,8 @@ See *domus-backup*(7).
 *backup list* [_GUEST_] [*--in* _REPOSITORY_], *backup show* _GUEST_ [_ID_] [*--in* _REPOSITORY_]
 	List backups, or show one.
 
-*backup verify* _GUEST_ [_ID_] [*--in* _REPOSITORY_], *backup delete* _GUEST_ _ID_ [*--in* _REPOSITORY_] [*--force*]
-	Verify the checksums of a backup; delete a full backup with its incremental ones. That needs *--force* if the guest was stopped between two of them.
+*backup verify* _GUEST_ [_ID_] [*--in* _REPOSITORY_], *backup delete* _GUEST_ _ID_ [*--in* _REPOSITORY_]
+	Verify the checksums of a backup; delete a backup, with the incremental ones up to the guest's next stop.
 
 *backup prune* [_GUEST_] [*--in* _REPOSITORY_] [*--dry-run*]
 	Delete what retention no longer keeps.

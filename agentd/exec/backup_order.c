@@ -109,6 +109,8 @@ void backup_order(const struct exec *x, const struct guest *g, const struct gues
 	put_repository(x, g, &cluster, &w);
 	jsonw_kv_str(&w, "definition", buf_cstr(&definition));
 	jsonw_kv_bool(&w, "full", g->backups->full);
+	/* An earlier agent would delete the base of such a backup. */
+	jsonw_kv_bool(&w, "may_compare", m->level >= 9);
 	jsonw_kv_bool(&w, "freeze",
 		      !spec->no_backup_freeze && g->guest_agent && g->ready &&
 			      g->state == GUEST_RUNNING);

@@ -534,7 +534,7 @@ METHOD(BACKUP_VERIFY, backup_verify, "backup.verify", OPERATE,
        NEEDS(NAME, repository), MAY(NAME, guest), MAY_AS(NAME, "id", snapshot),
        MAY_AS(NAME, "disk", from), KEY)
 METHOD(BACKUP_DELETE, backup_delete, "backup.delete", OPERATE,
-       "likewise; deletes a full backup with its incremental ones", NEEDS(NAME, repository),
+       "likewise; deletes a backup, with all that name it as full", NEEDS(NAME, repository),
        NEEDS(NAME, guest), NEEDS_AS(NAME, "id", snapshot), KEY)
 METHOD(BACKUP_PRUNE, backup_prune, "backup.prune", OPERATE,
        "likewise; deletes what backup.list shows as expired", NEEDS(NAME, repository),

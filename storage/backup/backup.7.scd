@@ -48,6 +48,8 @@ After a stop or a crash, for a stopped guest, and under Xen, Domus verifies the 
 
 A disk is copied in full when it is new or has grown, after the guest was renamed, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Without a bitmap it is also copied in full if the previous backup belongs to another guest or cluster, or if its chain is from an earlier release or damaged. Zeroes and holes take no space. Use *--full* for a backup that must not depend on older ones.
 
+*backup delete* deletes a backup with the incremental ones up to the guest's next stop; these name it in their key *full*. Later backups stay usable. The files that they need stay too, so space is freed only when the rest of the chain is deleted. To free it now, create a backup with *--full*, and delete all before it.
+
 *--compress*, or a job's *compress=yes*, compresses each block with zstd, which takes up to one CPU for each disk. A chain may mix compressed and uncompressed backups; *backup show* tells which one is. *backup schedule* does not compress.
 
 Backups use copy-before-write: a block is backed up before the guest may overwrite it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s.
@@ -94,7 +96,7 @@ Retention never deletes:
 
 - a backup that is younger than 24 hours, or that was made by hand;
 - one of another job, guest or cluster, or of a job or schedule that is gone or disabled;
-- a full backup or its incrementals, while one of that chain is kept.
+- backups that can only be deleted together, while one of them is kept.
 
 A damaged backup does not count for its period, so an intact one is kept as well.
 
@@ -205,6 +207,8 @@ qemu-img convert -O raw REPOSITORY/web1/ID/disk0.qcow2 disk0.raw
 ```
 
 Compressed files need QEMU 5.1 or later.
+
+A directory with deleted.json in place of backup.json is a deleted backup whose files a later one needs. Do not remove it.
 
 _DISK_.sums serves the next backup only; a restore does not need it. It has a key of 16 bytes, and a record for each block that the qcow2 file holds. A record is the block's number (8 bytes, big-endian) and its AES-128-GMAC with a nonce of zeroes (16 bytes, all 0 for a block of zeroes). Whoever knows the key and writes in the guest can hide a change from the comparison.
 

@@ -5,6 +5,7 @@
 #include "base/mem.h"
 #include "base/saved.h"
 #include "base/jsonr.h"
+#include "policy/text.h"
 #include "spec/spec.h"
 
 #include <dirent.h>
@@ -41,22 +42,32 @@ static bool is_sound(const json_t *m, const char *id)
 	       json_array_size(disks) <= SPEC_VOLUMES_MAX;
 }
 
+static struct line path_in(const char *id, const char *file)
+{
+	return line_join((const char *const[]){ id, "/", file, NULL });
+}
+
 static json_t *read_manifest(int shelf, const char *id)
 {
+	const int flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK;
 	_cleanup_(mem_freep) char *text = mem_alloc0(MANIFEST_MAX);
+	int fd = openat(shelf, path_in(id, SHELF_MANIFEST).text, flags);
+	bool deleted = fd < 0 && errno == ENOENT;
 	json_auto_t *m = NULL;
-	char path[PATH_MAX];
-	int fd;
 
-	snprintf(path, sizeof(path), "%s/" SHELF_MANIFEST, id);
-	fd = openat(shelf, path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	if (deleted)
+		fd = openat(shelf, path_in(id, SHELF_DELETED).text, flags);
 	if (fd >= 0 && read(fd, text, MANIFEST_MAX - 1) > 0)
 		m = json_loads(text + saved_mark_length(text, strlen(text)), JSON_REJECT_DUPLICATES,
 			       NULL);
 	if (fd >= 0)
 		close(fd);
-	return is_sound(m, id) ? json_incref(m)
-			       : json_pack("{s:s, s:s, s:b}", "id", id, "full", id, "damaged", 1);
+	if (!is_sound(m, id))
+		return json_pack("{s:s, s:s, s:b}", "id", id, "full", id, "damaged", 1);
+	json_object_del(m, "deleted");
+	if (deleted)
+		json_object_set(m, "deleted", json_true());
+	return json_incref(m);
 }
 
 json_t *shelf_list(int shelf)
@@ -225,16 +236,53 @@ void shelf_sweep(int shelf)
 	free(all);
 }
 
+static int remove_backup(int shelf, const char *id)
+{
+	char partial[NAME_MAX];
+
+	snprintf(partial, sizeof(partial), "%s" SHELF_PARTIAL, id);
+	return renameat(shelf, id, shelf, partial) ?: remove_folder(shelf, partial);
+}
+
+static int mark_deleted(int shelf, const json_t *backup)
+{
+	const char *id = jsonr_str(backup, "id");
+
+	if (json_object_get(backup, "deleted"))
+		return 0;
+	return renameat(shelf, path_in(id, SHELF_MANIFEST).text, shelf,
+			path_in(id, SHELF_DELETED).text);
+}
+
+/* A backup whose manifest cannot be read may build on the one before it. */
+static const char *parent_of(const json_t *all, size_t i)
+{
+	const json_t *backup = json_array_get(all, i);
+
+	return json_object_get(backup, "damaged") ? jsonr_str(json_array_get(all, i + 1), "id")
+						  : jsonr_str(backup, "parent");
+}
+
 int shelf_delete(int shelf, const json_t *list, const char *full, struct err *ret_err)
 {
-	for (size_t i = 0; i < json_array_size(list); i++) {
-		const char *id = jsonr_str(json_array_get(list, i), "id");
-		char partial[NAME_MAX];
+	json_auto_t *all = shelf_list(shelf), *needed = json_object();
+	const json_t *backup;
+	size_t i;
 
-		snprintf(partial, sizeof(partial), "%s" SHELF_PARTIAL, id);
-		if (!strcmp(jsonr_str(json_array_get(list, i), "full"), full) &&
-		    (renameat(shelf, id, shelf, partial) < 0 || remove_folder(shelf, partial) < 0))
+	if (!json_array_size(all))
+		return err_set(ret_err, -EIO, "cannot delete %s: its directory lists no backup",
+			       full);
+	json_array_foreach(all, i, backup) {
+		const char *id = jsonr_str(backup, "id");
+		const json_t *listed = shelf_find(list, "id", id);
+		bool goes = json_object_get(backup, "deleted") ||
+			    !strcmp(jsonr_str(listed, "full"), full);
+		bool is_base = json_object_get(needed, id) && !json_object_get(listed, "damaged");
+
+		if (goes && (is_base ? mark_deleted(shelf, backup) : remove_backup(shelf, id)) < 0)
 			return err_set(ret_err, -EIO, "cannot delete %s: %s", id, strerror(errno));
+		if (!goes || is_base)
+			json_object_set(needed, parent_of(all, i), json_true());
 	}
 	return 0;
 }

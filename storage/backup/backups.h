@@ -10,12 +10,16 @@
 #include <stdbool.h>
 
 #define SHELF_MANIFEST "backup.json"
+#define SHELF_DELETED  "deleted.json" /* its name in a deleted backup that a later one needs */
 #define SHELF_PARTIAL  ".partial" /* behind the id of a backup that is being written or deleted */
 #define SHELF_SUMS     ".sums"    /* behind a disk's name: the checksums of its blocks */
 #define SHELF_VERSION  1
 #define SHELF_SUM_SIZE 65
 
-/* The manifests of all whole backups, the newest first. A damaged one is {id, full, damaged: true}. */
+/*
+ * The manifests of all whole backups, the newest first. A damaged one is {id, full, damaged: true}.
+ * One that stays only as the base of others has deleted: true.
+ */
 json_t *shelf_list(int shelf);
 /* The first object of @list whose @key is @value, borrowed; or NULL. */
 json_t *shelf_find(const json_t *list, const char *key, const char *value);
@@ -31,7 +35,10 @@ int shelf_check(int shelf, const json_t *list, const json_t *backup, const char 
 int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thorough,
 		     struct err *ret_err);
 
-/* Deletes the full backup @full and the changes after it, the newest first. */
+/*
+ * Deletes the backups of @list whose key full is @full, the newest first. Files that another backup
+ * builds on stay until that is deleted too.
+ */
 int shelf_delete(int shelf, const json_t *list, const char *full, struct err *ret_err);
 /* Removes what interrupted backups and deletions have left. */
 void shelf_sweep(int shelf);

@@ -74,7 +74,8 @@ static void add_directory(int root, const char *name, const char *uuid, json_t *
 	size_t i;
 
 	json_array_foreach(list, i, backup) {
-		if (uuid && *catalog_uuid(backup) && strcmp(catalog_uuid(backup), uuid) != 0)
+		if (json_object_get(backup, "deleted") ||
+		    (uuid && *catalog_uuid(backup) && strcmp(catalog_uuid(backup), uuid) != 0))
 			continue;
 		note_problem(shelf, list, backup);
 		json_object_set_new(backup, "directory", json_string(name));

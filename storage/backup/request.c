@@ -125,13 +125,13 @@ static const json_t *find_named(const struct work *w, const json_t *all)
 }
 
 /* With @whole_chain false only the backup's own files are read. */
-static int read_files(const struct work *w, const json_t *all, const json_t *backup,
-		      bool whole_chain, struct err *ret_err)
+static int read_files(const struct work *w, const json_t *backup, bool whole_chain,
+		      struct err *ret_err)
 {
 	const char *only = jsonr_str(w->request, "disk"),
 		   *directory = jsonr_str(backup, "directory");
 	int shelf = openat(w->root, directory, O_DIRECTORY | O_CLOEXEC), r = 0;
-	json_auto_t *there = whole_chain ? catalog_in(all, directory) : NULL;
+	json_auto_t *there = whole_chain && shelf >= 0 ? shelf_list(shelf) : NULL;
 	const json_t *disk;
 	struct err err;
 	size_t i;
@@ -160,7 +160,7 @@ static int verify_one(const struct work *w, const json_t *all)
 
 	if (!backup)
 		return -ENOENT;
-	sound = read_files(w, all, backup, true, &err) == 0;
+	sound = read_files(w, backup, true, &err) == 0;
 	json_object_set(w->result, "damaged", json_boolean(!sound));
 	set_text(w, "text",
 		 sound ? SAY("verified backup ", name_of(backup).text, " in ", w->path)
@@ -177,7 +177,16 @@ static bool is_to_verify(const struct work *w, const json_t *backup)
 		json_is_true(json_object_get(backup, "ours")));
 }
 
-/* Each file is read once. Damage leaves marks, which a second catalog finds; what retention has deleted meanwhile is not in that. */
+/* It is not if it was deleted, or belongs to another job. */
+static bool is_parent_verified(const struct work *w, const json_t *all, const json_t *backup)
+{
+	json_auto_t *there = catalog_in(all, jsonr_str(backup, "directory"));
+	const json_t *parent = shelf_find(there, "id", jsonr_str(backup, "parent"));
+
+	return parent && is_to_verify(w, parent);
+}
+
+/* Damage leaves marks, which a second catalog finds; what retention has deleted meanwhile is not in that. */
 static int verify_all(const struct work *w, const json_t *all)
 {
 	struct name_list damaged = { 0 };
@@ -187,7 +196,7 @@ static int verify_all(const struct work *w, const json_t *all)
 
 	json_array_foreach(all, i, backup)
 		if (is_to_verify(w, backup) && ++n)
-			read_files(w, all, backup, false, NULL);
+			read_files(w, backup, !is_parent_verified(w, all, backup), NULL);
 	after = read_catalog(w);
 	json_array_foreach(after, i, backup)
 		if (is_to_verify(w, backup) && json_object_get(backup, "problem"))
@@ -255,7 +264,7 @@ static int delete (const struct work *w)
 		return -ENOENT;
 	if (strcmp(full, jsonr_str(backup, "id")) != 0 && shelf_find(there, "id", full))
 		return err_set(w->err, -EINVAL,
-			       "%s is incremental, and can be deleted only with its full backup %s",
+			       "%s is incremental, and can be deleted only with backup %s",
 			       jsonr_str(backup, "id"), full);
 	if (delete_chain(w, all, backup, &deleted, w->err) < 0)
 		return -EIO;

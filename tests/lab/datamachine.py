@@ -167,8 +167,7 @@ class Operator:
                 raise Lost(f"{directory} differs from {file}")
 
     def delete_chain(self, full: str) -> None:
-        words = ("backup", "delete", self.backups[full].directory, full, "--in", "/srv/backup")
-        if self.run(*words) or self.run(*words, "--force"):
+        if self.run("backup", "delete", self.backups[full].directory, full, "--in", "/srv/backup"):
             self.backups = {key: backup for key, backup in self.backups.items() if backup.full != full}
 
     def backups_of(self, uuid: str) -> list[str]:

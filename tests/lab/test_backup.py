@@ -121,9 +121,27 @@ def test_a_stop_costs_only_the_changed_blocks(cluster: Cluster) -> None:
     assert guest.again() == [True]
     os.truncate(guest.place / "stops" / full / "disk0.sums", 16)
     assert guest.again() == [False]
-    assert "--force" in refusal(lambda: guest.backup("delete", full)).text
-    guest.backup("delete", full, "--force")
-    [only] = guest.backup("list")
-    with (guest.place / "stops" / only["id"] / "disk0.qcow2").open("r+b") as file:
+    with guest.place.joinpath("stops", guest.backup("show")["id"], "disk0.qcow2").open("r+b") as file:
         file.write(b"damage")
     assert guest.again() == [False]
+
+
+def test_a_backup_of_a_stopped_guest_outlasts_the_one_before(cluster: Cluster) -> None:
+    guest = Kept(cluster, "rotated", guest_agent=True)
+    guest.do("destroy")
+    guest.again()
+    first = guest.backup("show")["id"]
+    for block in range(2):
+        previous = guest.backup("show")["id"]
+        overwrite(guest, block << 16, b"changed")
+        assert guest.again() == [True]
+        guest.backup("delete", previous)
+    [last] = guest.backup("list")
+    guest.backup("restore", "--only", "disk0", "--as", "outlasted")
+    assert same(cluster.disk("outlasted").read_bytes(), cluster.disk("rotated").read_bytes())
+
+    with guest.place.joinpath("rotated", first, "disk0.qcow2").open("r+b") as file:
+        file.write(b"damage")
+    assert first in refusal(lambda: guest.backup("verify")).text
+    guest.backup("delete", last["id"])
+    assert not list((guest.place / "rotated").iterdir())

@@ -171,24 +171,25 @@ static bool has_full(const struct backup_view *view)
 	return full && full != view->chosen && is_beside(full, view->chosen);
 }
 
-/* Earlier releases made a full backup after each stop. Their scripts expect it to outlast the one before. */
-static int check_dependents(struct cli *cli, const struct backup_view *view)
+static void say_deleted(struct cli *cli, const struct backup_view *view)
 {
-	const char *id = cli_str(view->chosen, "id");
+	const char *full = cli_str(view->chosen, "full"), *dependent = NULL;
 	const json_t *other;
 	size_t i;
 
-	json_array_foreach(view->list, i, other)
-		if (other != view->chosen && is_beside(other, view->chosen) &&
-		    cli_bool(other, "compared") && !strcmp(cli_str(other, "full"), id) &&
-		    !cli_flag(cli, OPT_FORCE))
-			return cli_error(cli, EXIT_REFUSED,
-					 "backup delete: the later backup %s needs %s; add --force "
-					 "to delete "
-					 "the whole chain, after `domus backup create %s --full` "
-					 "if you need a current backup",
-					 cli_str(other, "id"), id, cli->args[0]);
-	return 0;
+	json_array_foreach(view->list, i, other) {
+		const json_t *parent = cli_member(view->list, "id", cli_str(other, "parent"));
+
+		if (!is_beside(other, view->chosen))
+			continue;
+		if (!strcmp(cli_str(other, "full"), full))
+			cli_say(cli, "deleted backup %s of %s", cli_str(other, "id"),
+				cli_str(other, "directory"));
+		else if (!strcmp(cli_str(parent, "full"), full))
+			dependent = cli_str(other, "id");
+	}
+	if (dependent && !cli_bool(view->chosen, "damaged"))
+		cli_say(cli, "no space is freed yet, because backup %s needs the files", dependent);
 }
 
 int backup_delete(struct cli *cli)
@@ -196,30 +197,22 @@ int backup_delete(struct cli *cli)
 	_cleanup_(backup_view_clear) struct backup_view view = { 0 };
 	_cleanup_(buf_free) struct buf outcome = { 0 };
 	int ret = backup_choose(cli, backup_id_given(cli), &view);
-	const json_t *backup = view.chosen, *other;
-	size_t i;
+	const json_t *backup = view.chosen;
 
 	if (ret)
 		return ret;
 	if (has_full(&view))
 		return cli_error(
 			cli, EXIT_REFUSED,
-			"backup delete: %s is incremental, and can be deleted only with its "
-			"full backup %s",
+			"backup delete: %s is incremental, and can be deleted only with backup %s",
 			cli_str(backup, "id"), cli_str(backup, "full"));
-	ret = check_dependents(cli, &view)
-		      ?: backup_act(cli, &view, backup, "delete",
-				    json_pack("{s:s, s:s}", "guest", cli_str(backup, "directory"),
-					      "backup", cli_str(backup, "id")),
-				    &outcome);
-	if (ret || backup_json(cli, backup))
-		return ret;
-	json_array_foreach(view.list, i, other)
-		if (is_beside(other, backup) &&
-		    !strcmp(cli_str(other, "full"), cli_str(backup, "full")))
-			cli_say(cli, "deleted backup %s of %s", cli_str(other, "id"),
-				cli_str(other, "directory"));
-	return 0;
+	ret = backup_act(cli, &view, backup, "delete",
+			 json_pack("{s:s, s:s}", "guest", cli_str(backup, "directory"), "backup",
+				   cli_str(backup, "id")),
+			 &outcome);
+	if (ret == 0 && !backup_json(cli, backup))
+		say_deleted(cli, &view);
+	return ret;
 }
 
 static json_t *expired_in(const json_t *list, const char *guest)

@@ -9,7 +9,7 @@
 #include <fcntl.h>
 #include <sys/stat.h>
 
-/* Backups in one chain. A schedule can delete only whole chains, so its chains are short. */
+/* Backups in one chain. Only a whole chain frees space, so a schedule's chains are short. */
 #define CHAIN_SCHEDULED 7
 #define CHAIN_MAX       32
 
@@ -44,14 +44,22 @@ static bool refused(struct keep *k)
 			 strerror(errno));
 }
 
+static size_t chain_length(const json_t *list, const json_t *backup)
+{
+	size_t n = 0;
+
+	for (; backup; backup = shelf_find(list, "id", jsonr_str(backup, "parent")))
+		n++;
+	return n;
+}
+
 static bool may_follow(const struct keep *k, const json_t *list, const json_t *last)
 {
 	size_t longest = HAS(k->manifest, "scheduled") ? CHAIN_SCHEDULED : CHAIN_MAX;
 
-	return !HAS(k->order, "full") &&
+	return last && !HAS(last, "deleted") && !HAS(k->order, "full") &&
 	       strcmp(jsonr_str(last, "id"), jsonr_str(k->manifest, "id")) < 0 &&
-	       strcmp(jsonr_str(json_array_get(list, longest - 1), "full"),
-		      jsonr_str(last, "full"));
+	       chain_length(list, last) < longest;
 }
 
 static const json_t *disk_in(const json_t *backup, const json_t *disk)
@@ -59,7 +67,7 @@ static const json_t *disk_in(const json_t *backup, const json_t *disk)
 	return shelf_find(json_object_get(backup, "disks"), "name", jsonr_str(disk, "name"));
 }
 
-/* A chain is deleted as a whole, so it has one owner. */
+/* Another cluster may run a release that deletes a base unasked. */
 static bool has_same_owner(const json_t *one, const json_t *other)
 {
 	return !strcmp(catalog_uuid(one), catalog_uuid(other)) &&
@@ -96,7 +104,7 @@ static bool choose_method(const struct keep *k, int shelf, const json_t *list, j
 
 	if (HAS(jsonr_object(disk, "since"), jsonr_str(last, "id")))
 		return json_object_set(disk, "bitmap", json_true()) == 0;
-	return has_same_owner(last, k->manifest) &&
+	return HAS(k->order, "may_compare") && has_same_owner(last, k->manifest) &&
 	       (chain = chain_with_sums(k, list, last, disk)) &&
 	       shelf_check(shelf, list, last, jsonr_str(disk, "name"), true, NULL) == 0 &&
 	       json_object_set(disk, "compare", chain) == 0;
@@ -107,7 +115,6 @@ bool place_prepare(struct keep *k)
 	const char *mark = jsonr_str(k->order, "mark");
 	json_auto_t *list = NULL;
 	const json_t *last;
-	bool any_bitmap = false;
 	int shelf;
 
 	if (*mark && request_check_mark(jsonr_str(k->order, "place"), mark, &k->err) < 0)
@@ -126,14 +133,12 @@ bool place_prepare(struct keep *k)
 			choose_method(k, shelf, list, disk);
 
 		json_object_set_new(disk, "changes", json_boolean(changes));
-		any_bitmap |= HAS(disk, "bitmap");
-		if (changes) {
+		if (changes)
 			json_object_set(k->manifest, "parent", json_object_get(last, "id"));
+		/* Scripts expect a backup after a stop to outlast the one before. */
+		if (HAS(disk, "bitmap"))
 			json_object_set(k->manifest, "full", json_object_get(last, "full"));
-		}
 	}
-	json_object_set(k->manifest, "compared",
-			json_boolean(*jsonr_str(k->manifest, "parent") && !any_bitmap));
 	return mkdir(partial(k).text, 0700) == 0 || refused(k);
 }
 

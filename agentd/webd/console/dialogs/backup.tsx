@@ -97,7 +97,7 @@ export const restore = (name: string, backup: Backup): Action =>
     </WithAnswer>,
   );
 
-/** A full backup takes its incremental ones with it. */
+/** A backup takes the incremental ones up to the guest's next stop with it. */
 function Delete({ name, backup, all }: { name: string; backup: Backup; all: Backup[] }): JSX.Element {
   const place = { in: backup.repository ?? undefined };
   const chainOf = (some: Backup[]): Backup[] => some.filter((one) => one.directory === backup.directory && [one.id, one.full].includes(backup.id));
@@ -105,7 +105,7 @@ function Delete({ name, backup, all }: { name: string; backup: Backup; all: Back
   if (full)
     return (
       <Form title={`Delete a backup of ${name}`} verb="Delete" requests={[]}>
-        <p>It is incremental, and is deleted only with its full backup of {backupTime(full)}.</p>
+        <p>It is incremental, and is deleted only with the backup of {backupTime(full)}.</p>
       </Form>
     );
   const chain = chainOf(all);
@@ -123,7 +123,7 @@ function Delete({ name, backup, all }: { name: string; backup: Backup; all: Back
     <Form
       title={`Delete a backup of ${name}`}
       verb="Delete"
-      requests={request("backup_delete", { name, id: backup.id, ...place, force: chain.length > 1 })}
+      requests={request("backup_delete", { name, id: backup.id, ...place })}
       before={checkChain}
       loses={{ name, what: what.filter(Boolean).join(" ") }}
     />
