@@ -335,6 +335,11 @@ void qemu_copies_end(struct domain *d, qmp_done_fn *closed);
 void qemu_copies_ended(struct domain *d);
 
 /* qemu_mirror.c */
+/*
+ * Why a job of query-block-jobs has failed; NULL: it has not. Our mirrors pause at an error of their target. If one ended
+ * just as its guest is stopped, QEMU before 8.2.3 would leak its filter, and refuse each later job for that disk.
+ */
+const char *qemu_mirror_error(const struct json_t *job);
 int qemu_mirror(void *drv, struct domain *d, const struct mirror_params *params, driver_done_fn *done, void *ctx, struct err *ret_err);
 
 /* qemu_thin_grow.c: images that fill their devices. */

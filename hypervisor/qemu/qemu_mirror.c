@@ -27,6 +27,15 @@ static bool has_status(const json_t *job, const char *status)
 	return !strcmp(jsonr_str(job, "status"), status);
 }
 
+const char *qemu_mirror_error(const json_t *job)
+{
+	const char *io = jsonr_str(job, "io-status");
+
+	if (*jsonr_str(job, "error"))
+		return jsonr_str(job, "error");
+	return strcmp(io, "ok") ? strerror(strcmp(io, "nospace") ? EIO : ENOSPC) : NULL;
+}
+
 static struct jobs count_jobs(const json_t *list)
 {
 	struct jobs jobs = { 0 };
@@ -34,18 +43,16 @@ static struct jobs count_jobs(const json_t *list)
 	size_t i;
 
 	json_array_foreach(list, i, job) {
-		uint64_t done = jsonr_u64(job, "current-progress"),
-			 total = jsonr_u64(job, "total-progress");
+		uint64_t done = jsonr_u64(job, "offset"), total = jsonr_u64(job, "len");
 
-		if (!is_ours(job, "id"))
+		if (!is_ours(job, "device"))
 			continue;
 		jobs.all++;
 		jobs.caught_up += (done || has_status(job, "ready")) && total <= done + LITTLE;
 		jobs.concluded += has_status(job, "concluded");
 		jobs.done += done;
 		jobs.total += total;
-		if (*jsonr_str(job, "error"))
-			jobs.error = jsonr_str(job, "error");
+		jobs.error = qemu_mirror_error(job) ?: jobs.error;
 	}
 	return jobs;
 }
@@ -138,9 +145,9 @@ static void tell_jobs(struct domain *d, const json_t *list, const char *status, 
 	size_t i;
 
 	json_array_foreach(list, i, job)
-		if (is_ours(job, "id") && (!status || has_status(job, status)))
+		if (is_ours(job, "device") && (!status || has_status(job, status)))
 			qmp_conn_callf(d->qmp, command, qmp_ignore, NULL, "{s:s}", key,
-				       jsonr_str(job, "id"));
+				       jsonr_str(job, "device"));
 }
 
 /* block-job-cancel lets a ready mirror copy its rest and flush it. job-cancel does not. */
@@ -184,7 +191,7 @@ static void ask_jobs(void *domain)
 	struct domain *d = domain;
 
 	if (d->qmp)
-		qmp_conn_call(d->qmp, "query-jobs", NULL, jobs_known, d);
+		qmp_conn_call(d->qmp, "query-block-jobs", NULL, jobs_known, d);
 	else
 		ask_again(d);
 }

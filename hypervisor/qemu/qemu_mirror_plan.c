@@ -55,14 +55,14 @@ static void begin_job(const char *command, const struct mirror_target *t, json_t
 	qemu_plan_add(out, ACT_CALL, command, "o", job);
 }
 
-/* QEMU sends a whole buffer before it looks at the limit. */
-static json_t *limit_of(uint64_t bytes_per_s)
+/* QEMU sends a whole buffer before it looks at the limit. For "stop" see qemu_mirror_error. */
+static json_t *mirror_options(uint64_t bytes_per_s)
 {
 	uint64_t buffer =
 		bytes_per_s && bytes_per_s / 4 < BUFFER_MAX ? bytes_per_s / 4 : BUFFER_MAX;
 
-	return json_pack("{s:I, s:I}", "speed", (json_int_t)bytes_per_s, "buf-size",
-			 (json_int_t)buffer);
+	return json_pack("{s:s, s:I, s:I}", "on-target-error", "stop", "speed",
+			 (json_int_t)bytes_per_s, "buf-size", (json_int_t)buffer);
 }
 
 size_t qemu_mirror_plan_begin(const struct mirror_params *p, bool cached, qemu_plan *out)
@@ -76,7 +76,7 @@ size_t qemu_mirror_plan_begin(const struct mirror_params *p, bool cached, qemu_p
 			    out);
 		if (is_copied_last(t))
 			continue;
-		begin_job("blockdev-mirror", t, limit_of(p->bytes_per_s), out);
+		begin_job("blockdev-mirror", t, mirror_options(p->bytes_per_s), out);
 		jobs++;
 	}
 	return jobs;

@@ -73,8 +73,7 @@ static void spawn(struct domain *d, struct qemu_relay *r, const int fds[static 2
 	else
 		snprintf(image, sizeof(image),
 			 "driver=nbd,export=copy%u,server.type=inet,server.host=%s,server.port=%u,"
-			 "server."
-			 "keep-alive=on%s",
+			 "server.keep-alive=on%s",
 			 r->slot, d->send.host, d->send.disks_port, tls ? ",tls-creds=tls" : "");
 	d->q->children.ops->spawn(d->q->children.ctx, &spec, ended, r, &r->child, &r->end);
 }

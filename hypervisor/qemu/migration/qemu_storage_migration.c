@@ -141,10 +141,9 @@ static struct mirrors count_mirrors(const json_t *jobs)
 			continue;
 		m.ready += !strcmp(jsonr_str(job, "status"), "ready");
 		m.ended += !strcmp(jsonr_str(job, "status"), "concluded");
-		m.done += jsonr_u64(job, "current-progress");
-		m.all += jsonr_u64(job, "total-progress");
-		if (*jsonr_str(job, "error"))
-			m.error = jsonr_str(job, "error");
+		m.done += jsonr_u64(job, "offset");
+		m.all += jsonr_u64(job, "len");
+		m.error = qemu_mirror_error(job) ?: m.error;
 	}
 	return m;
 }
@@ -191,7 +190,7 @@ static void look(void *domain)
 	struct domain *d = domain;
 
 	if (d->qmp)
-		qmp_conn_call(d->qmp, "query-jobs", NULL, jobs_known, d);
+		qmp_conn_call(d->qmp, "query-block-jobs", NULL, jobs_known, d);
 	else
 		env_timer(&d->q->env, &d->send.mirrors, LOOK_US, look, d);
 }
@@ -204,10 +203,10 @@ static void mirror(struct domain *d, struct qemu_relay *r)
 		       "driver", "nbd", "node-name", copy_of(r->slot), "discard", "unmap", "server",
 		       "type", "fd", "str", "relay");
 	qmp_conn_callf(d->qmp, "blockdev-mirror", qemu_way_must, d,
-		       "{s:o, s:o, s:o, s:s, s:I, s:b}", "job-id", copy_of(r->slot), "device",
+		       "{s:o, s:o, s:o, s:s, s:I, s:b, s:s}", "job-id", copy_of(r->slot), "device",
 		       node_of(d, r->slot), "target", copy_of(r->slot), "sync", "full", "speed",
 		       (json_int_t)(d->send.max_bytes_per_s / qemu_carry_count(d)), "auto-dismiss",
-		       0);
+		       0, "on-target-error", "stop");
 }
 
 static void await_relays(void *domain)
