@@ -35,7 +35,10 @@ static pid_t fork_into(const char *path)
 	return pid < 0 ? fork() : pid;
 }
 
-/* Its user is not QEMU's, so that neither can take over the other. */
+/*
+ * Its user is not QEMU's, so that neither can take over the other. Without root it shares a user,
+ * whose other processes would count against @threads.
+ */
 static bool drop_privileges(rlim_t threads)
 {
 	unsigned user = LAUNCH_USER(getpid());
@@ -43,7 +46,7 @@ static bool drop_privileges(rlim_t threads)
 	if (geteuid() == 0 && (setgroups(0, NULL) < 0 || setgid(user) < 0 || setuid(user) < 0))
 		return false;
 	return prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 && prctl(PR_SET_DUMPABLE, 0) == 0 &&
-	       (geteuid() != user ||
+	       ((threads && geteuid() != user) ||
 		setrlimit(RLIMIT_NPROC, &(struct rlimit){ threads, threads }) == 0);
 }
 
