@@ -66,12 +66,17 @@ static bool page_begin(struct api *api, struct call *call, struct page *ret)
 	return true;
 }
 
+static bool is_matched(const struct page *p, const char *name)
+{
+	return !p->call->params.match[0] || fnmatch(p->call->params.match, name, 0) == 0;
+}
+
 static void page_add(struct page *p, struct history_series series)
 {
 	const struct params *params = &p->call->params;
 	uint64_t skipped = params->after == PARAMS_NOT_GIVEN ? 0 : params->after;
 
-	if (params->match[0] && fnmatch(params->match, series.name, 0) != 0)
+	if (!is_matched(p, series.name))
 		return;
 	if (p->matches++ >= skipped &&
 	    p->series.n < MIN(HISTORY_SERIES_MAX, HISTORY_CELLS_MAX / p->range.points))
@@ -93,7 +98,7 @@ static void add_guests(const struct model *m, struct page *p)
 	const struct guest *g;
 
 	while ((g = map_next(m->guests, &it)))
-		if (rights_see_guest(&p->call->peer, g))
+		if (is_matched(p, g->name) && rights_see_guest(&p->call->peer, g))
 			add_guest(p, g);
 }
 

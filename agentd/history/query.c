@@ -72,7 +72,11 @@ static void read_frames(const struct query *q, struct database *db)
 		struct sample s;
 		struct wire w;
 
-		database_read(db, q->range.tier, slot, &samples);
+		if (q->list.n == 1)
+			database_read_near(db, q->range.tier, slot, q->list.v[0]->series.key,
+					   &samples);
+		else
+			database_read(db, q->range.tier, slot, &samples);
 		for (w = wire_reader(buf_cstr(&samples), samples.len); sample_in(&w, &s);)
 			for (struct wanted *one = map_get_u64(q->by_key, s.series); one;
 			     one = one->next)

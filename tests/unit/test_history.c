@@ -4,6 +4,7 @@
 
 #include "history/frame.h"
 #include "history/request.h"
+#include "history/database.h"
 #include "history/serve.h"
 
 #include <jansson.h>
@@ -101,6 +102,32 @@ static void run_sql(const struct fixture *f, const char *text)
 	assert_int_equal(sqlite3_open(f->path, &sql), SQLITE_OK);
 	assert_int_equal(sqlite3_exec(sql, text, NULL, NULL, NULL), SQLITE_OK);
 	sqlite3_close(sql);
+}
+
+static void test_each_series_of_a_large_frame_is_found(void **state)
+{
+	const uint64_t count = 600, apart = UINT64_MAX / count;
+	_cleanup_(buf_free) struct buf bytes = { 0 }, part = { 0 };
+	struct database db;
+
+	(void)state;
+	database_open(&db, ":memory:", &(struct history_time){ 60, NOW_S });
+	for (uint64_t i = 0; i < count; i++)
+		sample_out(&(struct sample){ .series = i * apart, .seconds = 1 }, &bytes);
+	for (uint64_t ago = 0; ago < tiers[0].slots / 2; ago++)
+		database_merge(&db, 0, NOW - ago, bytes.data + bytes.len / 10, bytes.len / 10 * 9);
+	database_merge(&db, 0, NOW, bytes.data, bytes.len);
+	database_expire(&db, 0);
+	assert_true(database_read(&db, 0, NOW - tiers[0].slots / 2 + 1, &part));
+	database_read(&db, 0, NOW, &part);
+	assert_int_equal(part.len, bytes.len);
+	assert_memory_equal(part.data, bytes.data, bytes.len);
+	for (size_t i = 0, each = bytes.len / count; i < count; i++) {
+		database_read_near(&db, 0, NOW, i * apart, &part);
+		assert_true(part.len < bytes.len / 2);
+		assert_non_null(memmem(part.data, part.len, bytes.data + i * each, each));
+	}
+	assert_int_equal(database_close(&db), 0);
 }
 
 static void test_gaps_means_and_peaks(void **state)
@@ -293,6 +320,7 @@ static void test_the_bytes_of_a_sample(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_each_series_of_a_large_frame_is_found),
 		cmocka_unit_test(test_gaps_means_and_peaks),
 		cmocka_unit_test(test_ranges),
 		cmocka_unit_test(test_the_longer_sample_stays_in_any_order),
