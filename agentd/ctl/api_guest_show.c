@@ -194,15 +194,22 @@ static bool is_settled(const struct model *m, const struct guest *g)
 	return g->desired == DESIRED_RUNNING && !g->wants_move && (g->ready || !g->guest_agent) && n && n->state == NODE_ONLINE;
 }
 
-static void guests_json(struct api *api, const struct call *call, bool info, struct jsonw *j)
+static bool is_on_page(const struct params *p, uint64_t position)
 {
+	return position >= p->offset && (!p->limit || position - p->offset < p->limit);
+}
+
+/* Returns the number of guests on all pages. */
+static uint64_t guests_json(struct api *api, const struct call *call, bool info, struct jsonw *j)
+{
+	uint64_t total = 0;
 	struct map_iter it = { 0 };
 	const struct guest *g;
 
 	jsonw_array(j);
 	while ((g = map_next(engine_model(api->engine)->guests, &it))) {
 		if (!rights_see_guest(&call->peer, g) || (call->params.guest[0] && strcmp(call->params.guest, g->name) != 0) ||
-		    (call->params.brief && is_settled(engine_model(api->engine), g)))
+		    (call->params.brief && is_settled(engine_model(api->engine), g)) || !is_on_page(&call->params, total++))
 			continue;
 		jsonw_object(j);
 		brief_json(api, &call->peer, g, j);
@@ -215,6 +222,7 @@ static void guests_json(struct api *api, const struct call *call, bool info, str
 		jsonw_object_end(j);
 	}
 	jsonw_array_end(j);
+	return total;
 }
 
 void api_guests_json(struct api *api, const struct call *call, struct jsonw *j)
@@ -240,9 +248,15 @@ void api_settled_json(struct api *api, const struct call *call, struct jsonw *j)
 
 void api_guest_list(void *ctx, struct call *call)
 {
+	struct jsonw *j;
+	uint64_t total;
+
 	if (api_await_usage(ctx, call))
 		return;
-	guests_json(ctx, call, true, call_result(call));
+	j = call_result(call);
+	total = guests_json(ctx, call, true, j);
+	if (call->params.limit)
+		jsonw_kv_u64(j, "total", total);
 	call_answer(call);
 }
 

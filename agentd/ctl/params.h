@@ -34,6 +34,7 @@ struct params {
 	bool usage;
 	char kind[64], match[256], subject[256], severity[64];
 	uint64_t since_us, until_us, points;
+	uint64_t limit, offset;
 	char path[1024], verified_off[1024];
 	char beside[2048];
 	char id[96], digest[96];

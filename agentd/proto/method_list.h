@@ -14,8 +14,7 @@
 
 METHOD(STATUS, status, "status", READ,
        "CLUSTER; usage: as in guest.list; brief: digest is empty, and the guests that are as "
-       "requested are only "
-       "counted, in settled:{running, stopped}",
+       "requested are only counted, in settled:{running, stopped}",
        MAY(BOOL, usage), MAY(BOOL, brief))
 METHOD(CHECK, check, "check", READ,
        "{node, errors, warnings, notes, findings:[{severity, about, what, why, do}]}: what is set "
@@ -394,8 +393,10 @@ METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node 
 
 METHOD(GUEST_LIST, guest_list, "guest.list", READ,
        "[GUEST]; usage: asks all nodes, and gives each guest the key usage (see top in domus(8)); "
-       "guest: only that one",
-       MAY(BOOL, usage), MAY(NAME, guest))
+       "guest: only that one; limit: at most so many after the first offset, and the reply's key "
+       "total counts all",
+       MAY(BOOL, usage), MAY(NAME, guest), MAY_NUMBER(limit, 1, INT32_MAX),
+       MAY_NUMBER(offset, 0, INT64_MAX))
 METHOD(GUEST_HISTORY, guest_history, "guest.history", READ, "HISTORY of one guest",
        NEEDS(NAME, name), MAY_NUMBER(since_us, 1, INT64_MAX), MAY_NUMBER(until_us, 1, INT64_MAX),
        MAY_NUMBER(points, 2, PROTO_POINTS_MAX))

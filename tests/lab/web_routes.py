@@ -320,6 +320,16 @@ class TestRoutes:
             path = (re.findall(f"<{PREFIX}(.*)>", page.headers["Link"] or "") or [None])[0]
         assert names[:4] == ["viewer", "user", "operator", "limited"] and int(page.headers["X-Total-Count"]) == len(names)
 
+    def test_the_agent_cuts_the_same_pages_as_the_server(self, web):
+        for name in ("page1", "page2", "page3"):
+            web.echo_guest(name)
+        names = [guest["name"] for guest in web.admin("GET /guests")]
+        for offset in (0, 2, len(names)):
+            for pattern in ("", "&name=*"):
+                page = web.admin.request("GET", f"/guests?limit=2&offset={offset}{pattern}")
+                assert [guest["name"] for guest in page.body] == names[offset:offset + 2]
+                assert int(page.headers["X-Total-Count"]) == len(names) and bool(page.headers["Link"]) == (offset + 2 < len(names))
+
     def test_a_task_is_jailed_and_outlives_its_client_and_the_server(self, web):
         n1 = web.cluster.node("n1")
         web.echo_guest("source")

@@ -128,6 +128,19 @@ static bool is_header(const struct route_param *p)
 	return !strcmp(p->name, "idempotency_key") || !strcmp(p->name, "if_revision");
 }
 
+static bool is_paging(const struct route_param *p)
+{
+	return !strcmp(p->name, limit.name) || !strcmp(p->name, offset.name);
+}
+
+bool route_method_pages(const struct route *r)
+{
+	for (const struct route_param *p = of_methods[r->method]; p->name; p++)
+		if (is_paging(p))
+			return true;
+	return false;
+}
+
 struct route_params route_params(const struct route *r)
 {
 	bool calls = r->kind == ROUTE_METHOD || r->kind == ROUTE_VISIT || r->kind == ROUTE_BROWSE ||
@@ -135,7 +148,7 @@ struct route_params route_params(const struct route *r)
 	struct route_params all = { 0 };
 
 	for (const struct route_param *p = of_methods[r->method]; calls && p->name; p++)
-		if (!is_header(p))
+		if (!is_header(p) && !is_paging(p))
 			add(&all, p);
 	for (const struct route_param *p = r->own; p && p->name; p++)
 		if (p->use != USE_WORD)

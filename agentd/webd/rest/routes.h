@@ -108,6 +108,7 @@ enum param_place route_place(const struct route *r, const struct route_param *p)
 
 bool route_only_reads(const struct route *r);
 bool route_is_list(const struct route *r);
+bool route_method_pages(const struct route *r); /* it takes limit and offset */
 bool route_needs_credential(const struct route *r);
 bool route_takes_key(const struct route *r);      /* Idempotency-Key */
 bool route_takes_revision(const struct route *r); /* If-Match */

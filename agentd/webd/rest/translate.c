@@ -11,6 +11,14 @@
 
 #define PROGRAM "domus: "
 
+static bool is_filtered(const struct route *r, const json_t *values)
+{
+	for (const struct route_param *p = r->own; p && p->name; p++)
+		if (p->use == USE_FILTER && json_object_get(values, p->name))
+			return true;
+	return false;
+}
+
 json_t *translate_params(const struct route *r, const json_t *values)
 {
 	const struct route_params rows = route_params(r);
@@ -20,6 +28,10 @@ json_t *translate_params(const struct route *r, const json_t *values)
 		if (rows.v[i]->use == USE_METHOD)
 			json_object_set(params, rows.v[i]->name,
 					json_object_get(values, rows.v[i]->name));
+	if (jsonr_u64(values, "limit") && route_method_pages(r) && !is_filtered(r, values)) {
+		json_object_set(params, "limit", json_object_get(values, "limit"));
+		json_object_set(params, "offset", json_object_get(values, "offset"));
+	}
 	return params;
 }
 

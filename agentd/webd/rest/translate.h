@@ -6,7 +6,7 @@
 
 #include "routes.h"
 
-/* The parameters of the route's method. */
+/* The parameters of the route's method. If they ask for a page, the reply has the key total. */
 json_t *translate_params(const struct route *r, const json_t *values);
 /* {words, files}: the words of @head, which blanks separate, and then what @values say. */
 json_t *translate_command(const struct route *r, const char *head, const json_t *values);

@@ -15,11 +15,11 @@ static json_t *view_of(const struct exchange *x, json_t *reply)
 	json_t *result = json_object_get(reply, "result"), *views = json_object_get(reply, "views");
 	json_t *view = json_incref(json_object_get(views, x->target));
 	json_auto_t *page = NULL;
-	size_t total = 0;
+	size_t total = jsonr_u64(reply, "total");
 
 	if (view)
 		return view;
-	if (route_is_list(x->route)) {
+	if (route_is_list(x->route) && !json_object_get(reply, "total")) {
 		page = translate_list(x->route, x->values, result, &total);
 		result = page;
 	}
