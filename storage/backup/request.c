@@ -86,20 +86,36 @@ static json_t *read_catalog(const struct work *w)
 	return catalog_read(w->root, w->guest, jsonr_object(w->request, "claims"));
 }
 
+static bool needs_more_claims(const struct work *w, const json_t *backups)
+{
+	const json_t *backup;
+	size_t i;
+
+	if (!w->guest || !json_is_true(json_object_get(w->request, "one_claim")))
+		return false;
+	json_array_foreach(backups, i, backup)
+		if (strcmp(jsonr_str(backup, "owner"), w->guest) != 0 ||
+		    strcmp(jsonr_str(backup, "directory"), w->guest) != 0)
+			return true;
+	return false;
+}
+
 static int list(const struct work *w)
 {
 	int refused = w->guest && faccessat(w->root, w->guest, R_OK | X_OK, 0) < 0 ? errno : 0;
 	struct statvfs fs = { 0 };
-	json_t *backups;
+	json_auto_t *backups = NULL;
 
 	if (refused && refused != ENOENT)
 		return err_set(w->err, -refused, "cannot read %s/%s: %s", w->path, w->guest,
 			       strerror(refused));
 	backups = read_catalog(w);
+	if (needs_more_claims(w, backups))
+		return 0;
 	set_text(w, "missing", refused && !json_array_size(backups) ? strerror(refused) : "");
 	fstatvfs(w->root, &fs);
 	json_object_update_new(w->result,
-			       json_pack("{s:o, s:I, s:I, s:o}", "backups", backups, "total",
+			       json_pack("{s:O, s:I, s:I, s:o}", "backups", backups, "total",
 					 (json_int_t)fs.f_blocks * (json_int_t)fs.f_frsize, "free",
 					 (json_int_t)fs.f_bavail * (json_int_t)fs.f_frsize,
 					 "configurations", configuration_list(w->root)));

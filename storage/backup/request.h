@@ -7,7 +7,8 @@
  *	action  further keys            result
  *	mark                            {id?}; a directory without a mark gets new_id, unless read_only
  *	look                            {presence, text}, as in CMD_REPOSITORY_SEEN
- *	list    guest?                  {backups, missing, total, free, configurations}
+ *	list    guest?, one_claim?      {backups, missing, total, free, configurations}; {} if the
+ *	                                guest's own claim cannot judge them
  *	verify  guest?, backup?, disk?, {text, damaged, owner}
  *	        job?
  *	delete  guest, backup           {text, owner, newest_deleted, newest_left}

@@ -16,6 +16,7 @@ struct helper {
 	int line; /* the child ends when this closes */
 	service_done_fn *done;
 	void *ctx;
+	char repository[MODEL_NAME_MAX], guest[MODEL_NAME_MAX]; /* of a list with one claim */
 };
 
 void helper_begin(const struct repository *r, const char *action, struct jsonw *j)
@@ -28,11 +29,12 @@ void helper_begin(const struct repository *r, const char *action, struct jsonw *
 	jsonw_kv_str(j, "path", r->path);
 }
 
-void helper_claims(struct service *s, const struct repository *r, struct jsonw *j)
+void helper_claims(struct service *s, const struct repository *r, const struct guest *only,
+		   struct jsonw *j)
 {
 	engine_status(s->conf.engine, &s->status);
 	jsonw_key(j, "claims");
-	backup_claims_json(service_model(s), &s->status.ledger.cluster, r->path, NULL,
+	backup_claims_json(service_model(s), &s->status.ledger.cluster, r->path, only,
 			   s->status.clock_us, j);
 }
 
@@ -41,6 +43,41 @@ static void helper_free(struct helper *h)
 	vec_drop(&h->s->helpers, h);
 	close(h->line);
 	free(h);
+}
+
+/* @only: the guest whose claim is expected to be enough, or NULL. */
+static int run_list(const struct helper *how, const struct guest *only, struct err *ret_err)
+{
+	struct service *s = how->s;
+	const struct repository *r = repository_named(service_model(s), how->repository);
+	_cleanup_(buf_free) struct buf request = { 0 };
+	struct jsonw j = jsonw_begin(&request);
+	int rc;
+
+	if (!r)
+		return err_set(ret_err, -ENOENT, "it was deleted meanwhile");
+	helper_begin(r, "list", &j);
+	jsonw_kv_str(&j, "guest", how->guest);
+	jsonw_kv_bool(&j, "one_claim", only);
+	helper_claims(s, r, only, &j);
+	rc = helper_run(s, &j, how->done, how->ctx, ret_err);
+	if (rc == 0 && only) {
+		struct helper *started = s->helpers.v[s->helpers.n - 1];
+
+		STRCPY(started->repository, how->repository);
+		STRCPY(started->guest, how->guest);
+	}
+	return rc;
+}
+
+int helper_list(struct service *s, const struct repository *r, const char *guest,
+		service_done_fn *done, void *ctx, struct err *ret_err)
+{
+	struct helper how = { .s = s, .done = done, .ctx = ctx };
+
+	STRCPY(how.repository, r->name);
+	STRCPY(how.guest, guest);
+	return run_list(&how, model_guest(service_model(s), guest), ret_err);
 }
 
 static void ended(void *ctx, const struct child_end *end)
@@ -54,6 +91,8 @@ static void ended(void *ctx, const struct child_end *end)
 	else if (end->out_len >= RESULT_MAX)
 		err_set(&err, -EIO, "the list is longer than %d MiB; name a guest",
 			RESULT_MAX >> 20);
+	else if (was.guest[0] && !strncmp(end->out, "{}", 2) && run_list(&was, NULL, &err) == 0)
+		return;
 	was.done(was.ctx, &err, err.code ? "" : end->out);
 }
 

@@ -33,18 +33,6 @@ struct answer {
 	struct mono drop_at;
 };
 
-static int list_here(struct service *s, const struct repository *r, const char *guest,
-		     service_done_fn *done, void *ctx, struct err *ret_err)
-{
-	_cleanup_(buf_free) struct buf request = { 0 };
-	struct jsonw j = jsonw_begin(&request);
-
-	helper_begin(r, "list", &j);
-	jsonw_kv_str(&j, "guest", guest);
-	helper_claims(s, r, &j);
-	return helper_run(s, &j, done, ctx, ret_err);
-}
-
 static void ask(struct service *s, const struct question *q)
 {
 	_cleanup_(buf_free) struct buf message = { 0 };
@@ -67,7 +55,7 @@ int service_list(struct service *s, const struct repository *r, const char *gues
 	engine_status(s->conf.engine, &s->status);
 	worker = repository_worker(service_model(s), r, s->status.node);
 	if (!worker || worker->id == s->status.node)
-		return list_here(s, r, guest, done, ctx, ret_err);
+		return helper_list(s, r, guest, done, ctx, ret_err);
 	q = mem_new(struct question);
 	*q = (struct question){ .node = worker->id, .done = done, .ctx = ctx };
 	env_random(&s->conf.env, &q->id, sizeof(q->id));
@@ -127,7 +115,7 @@ static struct answer *begin_answer(struct service *s, uint64_t id, const char *n
 
 	*a = (struct answer){ .s = s, .id = id };
 	vec_push(&s->answers, a);
-	if (!r || list_here(s, r, guest, listed, a, &err) < 0)
+	if (!r || helper_list(s, r, guest, listed, a, &err) < 0)
 		listed(a, &err, "");
 	return a;
 }

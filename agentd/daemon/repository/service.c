@@ -153,7 +153,7 @@ static void begin_task(struct service *s, const struct repository_task *t)
 	jsonw_kv_str(&j, "backup", t->backup);
 	jsonw_kv_str(&j, "disk", t->disk);
 	jsonw_kv_str(&j, "job", t->job);
-	helper_claims(s, r, &j);
+	helper_claims(s, r, NULL, &j);
 	if (helper_run(s, &j, task_ended, run, &err) < 0)
 		task_ended(run, &err, "");
 }

@@ -55,8 +55,12 @@ bool service_propose(struct service *s, const struct command *c);
 
 /* helper.c: begins the request of shelf/request.h for @action in @r. The caller adds keys to @j. */
 void helper_begin(const struct repository *r, const char *action, struct jsonw *j);
-/* Adds the key "claims". */
-void helper_claims(struct service *s, const struct repository *r, struct jsonw *j);
+/* Adds the key "claims". @only NULL: those of all guests. */
+void helper_claims(struct service *s, const struct repository *r, const struct guest *only,
+		   struct jsonw *j);
+/* service_list on this node. */
+int helper_list(struct service *s, const struct repository *r, const char *guest,
+		service_done_fn *done, void *ctx, struct err *ret_err);
 /* Ends the request, and has a child run it. 0, or a negative errno. */
 int helper_run(struct service *s, struct jsonw *j, service_done_fn *done, void *ctx,
 	       struct err *ret_err);
