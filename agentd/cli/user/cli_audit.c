@@ -114,6 +114,16 @@ static json_t *newest_last(const struct search *s)
 	return sorted;
 }
 
+/* Older records would not be shown, so the other nodes need not search for them. */
+static void narrow(struct search *s)
+{
+	json_auto_t *shown = json_object_size(s->found) >= s->limit ? newest_last(s) : NULL;
+
+	if (shown)
+		json_object_set(s->query, "since_us",
+				json_object_get(json_array_get(shown, 0), "time_us"));
+}
+
 static void request_out(const json_t *record, struct buf *out)
 {
 	json_t *params = json_object_get(record, "params"), *value;
@@ -198,6 +208,7 @@ static int run_audit(struct cli *cli)
 		return cli_tell_refusal(cli, &here);
 	if (!cli_flag(cli, OPT_JSON))
 		cli_warn_old(cli, &status);
+	narrow(&s);
 	ask_others(&s, status.result);
 	print(&s, &status);
 	return 0;
