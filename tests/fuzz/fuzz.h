@@ -15,6 +15,8 @@ void fuzz_rules(const char *text, size_t len);
 void fuzz_storage(const char *text, size_t len);
 /* A part of it: what lvm reports. A volume that can be read is covered by its pieces; what cannot is told why. */
 void fuzz_lvm(const char *text, size_t len);
+/* Another part: NBD requests to a backup's writer. Its file never outgrows the disk. */
+void fuzz_nbd(const char *text, size_t len);
 
 /*
  * By the first byte: a guest agent's answers, another node's entry about a guest, a guest's frame, or requests to the history.

@@ -4,7 +4,7 @@
 #	make fuzz [FUZZ_SECONDS=60] [SEED=n]
 ROOMS += fuzz
 fuzz.dir := tests/fuzz
-fuzz.may := base policy storage crowd hypervisor history inventory qemu proto rest
+fuzz.may := base policy storage crowd hypervisor history inventory qemu proto rest backup_writer
 fuzz.pkg := jansson
 fuzz.units := fuzz
 

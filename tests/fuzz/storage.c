@@ -42,5 +42,7 @@ void fuzz_storage(const char *text, size_t len)
 	must(progress_in(text, len) >= -1 && progress_in(text, len) <= 100);
 	read_list(copy, len);
 	fuzz_lvm(copy, len);
+	if (len && *text == 0x25) /* as a request begins */
+		fuzz_nbd(text, len);
 	free(copy);
 }
