@@ -269,8 +269,10 @@ static void report(struct play *p, const struct operation *op)
 		STRCPY(c.text, SAY("as it did lately (once that is mended: domus guest clear ", op->guest, ")"));
 	}
 	if (op->kind == OP_SEND && g) {
-		c.downtime_ms = (uint32_t)(migration(p, g).downtime.us / US_PER_MS);
-		c.total_ms = (uint32_t)(migration(p, g).stream.us / US_PER_MS);
+		const struct migration_prediction predicted = migration(p, g);
+
+		c.downtime_ms = (uint32_t)(predicted.downtime.us / US_PER_MS);
+		c.total_ms = (uint32_t)(predicted.stream.us / US_PER_MS);
 		c.sent_mib = g->timed.used_mib;
 		report_loaded(p, g);
 	}
