@@ -9,6 +9,7 @@ from pathlib import Path
 from clusterkit import Cluster, refusal
 from datakit import bare_guest
 from labkit import wait_for
+from labqmp import Qmp
 from shellkit import Shell
 from torture_migrate import Torture, copies, own_pool, relays
 
@@ -89,6 +90,33 @@ def test_disks_go_along(cluster: Cluster) -> None:
     wait_for(lambda: copies(cluster, "far-*") == 3 * [guest.do("show")["node"]], 20, "old copies stay")
     assert guest(read) == sums
     guest.do("destroy")
+
+
+def test_a_failed_mirror_waits_for_its_agent(cluster: Cluster) -> None:
+    """One that ends by itself may leave its filter on the disk."""
+    def jobs() -> list[dict]:
+        return monitor.do("query-block-jobs")
+
+    own_pool(cluster)
+    n1 = cluster.node("n1")
+    cluster.ask("volume", "create", "own/broken", "64M")
+    (n1.folder / "lib/own/broken.raw").write_bytes(os.urandom(64 << 20))
+    cluster.ask("guest", "create", "-", stdin=bare_guest("broken", "own/broken"))
+    [qemu] = cluster.processes("broken")["n1"]
+    monitor = Qmp(f"/proc/{qemu}/root/run/domus/guests/{cluster.guest('broken')['uuid']}.keep.qmp", 30)
+    cluster.ask("guest", "migrate", "broken", "n2", "--with-disks", "--bandwidth", "1M", "--no-wait")
+    wait_for(jobs, 30, "no mirror begins", 0.02)
+    n1.agent("kill")
+    monitor.do("block-job-set-speed", device="copy0", speed=8 << 20)
+    try:
+        wait_for(lambda: jobs()[0]["io-status"] == "failed", 30, "the mirror does not pause", 0.02)
+    finally:
+        n1.agent("start")
+    wait_for(lambda: [job for job in jobs() if job["speed"] == 1 << 20], 60, "the next agent begins no new mirror", 0.05)
+    monitor.do("block-job-set-speed", device="copy0", speed=0)
+    monitor.close()
+    wait_for(lambda: copies(cluster, "broken*") == ["n2"], 120, "the guest does not arrive")
+    cluster.ask("guest", "destroy", "broken")
 
 
 def test_firmware_variables_go_along(cluster: Cluster) -> None:
