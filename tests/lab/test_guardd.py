@@ -99,6 +99,11 @@ class Host:
             return os.read(self.device, 65536).decode().split()
         return []
 
+    def wait_for_holder(self) -> None:
+        """Until the watchdog's holder has first run, it also holds guardd's socket, and nobody answers there."""
+        holder, = struct.unpack_from("i", (self.run / "guard.state").read_bytes())
+        wait_for(lambda: os.listdir(f"/proc/{holder}/fd") == ["0"], 30, "the holder keeps more than the watchdog")
+
     def qemu(self, cgroup: str = f"guests/{UUID}.guest") -> tuple[subprocess.Popen, Qmp]:
         monitors = [word for name in ("guard", "agent") for word in ("-qmp", f"unix:{self.run}/guests/{UUID}.{name}.qmp,server=on,wait=off")]
         process = self.spawn(cgroup, "qemu-system-x86_64", "-machine", "none", "-nodefaults", "-display", "none", *monitors)
@@ -128,6 +133,7 @@ def armed(host: Host) -> Host:
     assert not host.order(arm=False).text and not host.feeds()
     assert host.order().watchdog_s == 4 and (host.board / "nowayout").read_text() == "1\n"
     assert (host.run / "guard.sock").stat().st_mode & 0o777 == 0o600
+    host.wait_for_holder()
     return host
 
 
