@@ -2,6 +2,8 @@
  * Reading, checking and deleting the backups of one guest. */
 #include "backups.h"
 
+#include "file_sums.h"
+
 #include "base/mem.h"
 #include "base/saved.h"
 #include "base/jsonr.h"
@@ -11,17 +13,13 @@
 #include <dirent.h>
 #include <fcntl.h>
 #include <limits.h>
-#include <openssl/evp.h>
-#include <pthread.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #define ID_LEN       19 /* 20261225-045611-123 */
 #define MANIFEST_MAX (256 * 1024)
-#define HASH_CHUNK   (128 << 10) /* it stays in the CPU's cache */
-#define CHUNK        (1 << 20)
-#define UNSYNCED     (64 * CHUNK) /* so that the last fsync is short, and a slow place shows progress */
 
 static bool is_id(const char *name, const char *suffix)
 {
@@ -90,92 +88,25 @@ json_t *shelf_find(const json_t *list, const char *key, const char *value)
 	return NULL;
 }
 
-static bool write_out(int fd, off_t at)
-{
-	return sync_file_range(fd, at, CHUNK, SYNC_FILE_RANGE_WRITE) == 0 &&
-	       (at < UNSYNCED ||
-		sync_file_range(fd, at - UNSYNCED, CHUNK, SYNC_FILE_RANGE_WAIT_BEFORE) == 0);
-}
-
-struct syncing {
-	int fd, error;
-};
-
-/* The empty reads count as progress in /proc/PID/io. */
-static void *sync_file(void *ctx)
-{
-	struct syncing *s = ctx;
-	struct stat st;
-	bool good = fstat(s->fd, &st) == 0;
-
-	for (off_t at = 0; good && at < st.st_size; at += CHUNK)
-		good = write_out(s->fd, at) && pread(s->fd, &(char){ 0 }, 0, 0) == 0;
-	s->error = good && fsync(s->fd) == 0 ? 0 : errno;
-	return NULL;
-}
-
-/* The size, or a negative errno. */
-static json_int_t hash_file(int fd, char ret[static SHELF_SUM_SIZE])
-{
-	_cleanup_(mem_freep) unsigned char *data = mem_alloc0(HASH_CHUNK);
-	EVP_MD_CTX *sum = EVP_MD_CTX_new();
-	json_int_t size = 0;
-	ssize_t n;
-
-	posix_fadvise(fd, 0, 0, POSIX_FADV_SEQUENTIAL);
-	EVP_DigestInit(sum, EVP_sha256());
-	for (; (n = read(fd, data, HASH_CHUNK)) > 0; size += n)
-		EVP_DigestUpdate(sum, data, (size_t)n);
-	size = n ? -errno : size;
-	EVP_DigestFinal(sum, data, NULL);
-	EVP_MD_CTX_free(sum);
-	for (size_t i = 0; i < SHELF_SUM_SIZE / 2; i++)
-		snprintf(ret + 2 * i, 3, "%02x", data[i]);
-	return size;
-}
-
-static json_int_t hash_and_sync(int fd, char ret[static SHELF_SUM_SIZE])
-{
-	struct syncing s = { .fd = fd };
-	pthread_t thread;
-	json_int_t size = -pthread_create(&thread, NULL, sync_file, &s);
-
-	if (size < 0)
-		return size;
-	size = hash_file(fd, ret);
-	pthread_join(thread, NULL);
-	return s.error ? -s.error : size;
-}
-
-json_int_t shelf_sum(int shelf, const char *file, bool sync, char ret[static SHELF_SUM_SIZE],
-		     struct err *ret_err)
-{
-	int fd = openat(shelf, file, O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-	json_int_t size;
-
-	if (fd < 0)
-		return err_set(ret_err, -EIO, "%s: %s", file, strerror(errno));
-	size = sync ? hash_and_sync(fd, ret) : hash_file(fd, ret);
-	close(fd);
-	return size < 0 ? err_set(ret_err, -EIO, "%s: %s", file, strerror((int)-size)) : size;
-}
-
 /* Leaves the mark by which the next backup knows not to build on this file, if the place can be written. */
-static int check_sum(int shelf, const char *file, const char *mark, const char *wanted,
+static int check_sum(int shelf, const char *file, const char *mark, const json_t *disk,
 		     struct err *ret_err)
 {
-	char sum[SHELF_SUM_SIZE];
-	bool read = shelf_sum(shelf, file, false, sum, ret_err) >= 0;
+	const char *gmac = jsonr_str(disk, "gmac"); /* earlier releases wrote none */
+	struct file_sums sums;
+	bool read = file_sums_read(shelf, file, *gmac ? FILE_SUMS_GMAC : FILE_SUMS_SHA256, &sums,
+				   ret_err) == 0;
 	int fd;
 
-	if (read && !strcmp(sum, wanted)) {
+	if (read &&
+	    (*gmac ? !strcmp(sums.gmac, gmac) : !strcmp(sums.sha256, jsonr_str(disk, "sha256")))) {
 		unlinkat(shelf, mark, 0);
 		return 0;
 	}
 	fd = openat(shelf, mark, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
 	if (fd >= 0)
 		close(fd);
-	return read ? err_set(ret_err, -EIO, "%s is damaged: it has another SHA-256", file) : -EIO;
+	return read ? err_set(ret_err, -EIO, "%s is damaged: it has another checksum", file) : -EIO;
 }
 
 int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thorough,
@@ -190,7 +121,7 @@ int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thoroug
 		return err_set(ret_err, -EIO, "%s is missing, or has another size", file);
 	snprintf(mark, sizeof(mark), "%s/%s.damaged", id, jsonr_str(disk, "name"));
 	if (thorough)
-		return check_sum(shelf, file, mark, jsonr_str(disk, "sha256"), ret_err);
+		return check_sum(shelf, file, mark, disk, ret_err);
 	if (faccessat(shelf, mark, F_OK, 0) == 0)
 		return err_set(ret_err, -EIO, "%s was found damaged", file);
 	return 0;

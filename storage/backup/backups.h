@@ -14,7 +14,6 @@
 #define SHELF_PARTIAL  ".partial" /* behind the id of a backup that is being written or deleted */
 #define SHELF_SUMS     ".sums"    /* behind a disk's name: the checksums of its blocks */
 #define SHELF_VERSION  1
-#define SHELF_SUM_SIZE 65
 
 /*
  * The manifests of all whole backups, the newest first. A damaged one is {id, full, damaged: true}.
@@ -24,9 +23,6 @@ json_t *shelf_list(int shelf);
 /* The first object of @list whose @key is @value, borrowed; or NULL. */
 json_t *shelf_find(const json_t *list, const char *key, const char *value);
 
-/* The SHA-256 of a file, which is on its disk afterwards if @sync. Returns its size, or a negative errno. */
-json_int_t shelf_sum(int shelf, const char *file, bool sync, char ret[static SHELF_SUM_SIZE],
-		     struct err *ret_err);
 /* Checks each file that @disk of @backup needs: its size, and its sum if @thorough. A wrong sum is marked on the shelf, so later quick checks fail too. */
 int shelf_check(int shelf, const json_t *list, const json_t *backup, const char *disk,
 		bool thorough, struct err *ret_err);

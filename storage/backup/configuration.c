@@ -3,8 +3,8 @@
 #include "configuration.h"
 
 #include "durable.h"
+#include "file_sums.h"
 #include "seal.h"
-#include "backups.h"
 
 #include "base/buf.h"
 #include "base/id.h"
@@ -144,14 +144,14 @@ static json_t *sum_images(int dir, const json_t *configuration, json_t *missing)
 
 	json_array_foreach(json_object_get(configuration, "volumes"), i, volume) {
 		const char *image = jsonr_str(volume, "image");
-		char sum[SHELF_SUM_SIZE];
+		struct file_sums found;
 
 		if (!*image)
 			continue;
 		if (*jsonr_str(known, image) && faccessat(dir, image, F_OK, 0) == 0)
 			json_object_set(sums, image, json_object_get(known, image));
-		else if (shelf_sum(dir, image, false, sum, NULL) >= 0)
-			json_object_set_new(sums, image, json_string(sum));
+		else if (file_sums_read(dir, image, FILE_SUMS_SHA256, &found, NULL) == 0)
+			json_object_set_new(sums, image, json_string(found.sha256));
 		else
 			json_array_append(missing, volume);
 	}

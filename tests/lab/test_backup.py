@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import hashlib
 import os
 import signal
 
@@ -17,6 +18,8 @@ def test_a_life_of_backups(cluster: Cluster) -> None:
     assert guest.again() == [False]
     first, oldest = guest.backup("show"), guest.stored()
     assert first["frozen"] and "kept" in first["rules"] and "other" not in first["rules"]
+    [file] = guest.place.glob("kept/*/disk0.qcow2")
+    assert first["disks"][0]["sha256"] == hashlib.sha256(file.read_bytes()).hexdigest()
     guest.write(3)
     guest.write(4, source="zero")
     assert "No such file" in str(refusal(lambda: cluster.ask("backup", "create", "kept", "--to", f"{guest.place}/none")))

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Manifests that are not what they should be. */
+ * Manifests and files that are not what they should be. */
 #include "kit/kit.h"
 
 #include "backup/backups.h"
@@ -40,10 +40,37 @@ static void test_only_the_first_manifest_is_sound(void **state)
 	kit_rmdir(dir);
 }
 
+/* The checksums of "abc" are those of sha256sum and `openssl mac`. */
+static void test_either_checksum_finds_damage(void **state)
+{
+	static const char *const sums[][2] = {
+		{ "sha256", "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad" },
+		{ "gmac", "258281014dcf7bc2eac3be27cc039fb4" },
+	};
+	char *dir = kit_mkdir();
+
+	(void)state;
+	assert_int_equal(chdir(dir) ?: mkdir(ID, 0700), 0);
+	for (size_t i = 0; i < sizeof(sums) / sizeof(*sums); i++) {
+		json_auto_t *disk = json_pack("{s:s, s:i, s:s}", "name", "disk0", "file_bytes", 3,
+					      sums[i][0], sums[i][1]);
+
+		kit_write(ID "/disk0.qcow2", "abd");
+		assert_int_equal(shelf_check_file(AT_FDCWD, ID, disk, true, NULL), -EIO);
+		kit_write(ID "/disk0.qcow2", "abc");
+		assert_int_equal(shelf_check_file(AT_FDCWD, ID, disk, true, NULL), 0);
+		json_object_del(disk, sums[i][0]);
+		assert_int_equal(shelf_check_file(AT_FDCWD, ID, disk, true, NULL), -EIO);
+	}
+	kit_rmdir(dir);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(
-		test_only_the_first_manifest_is_sound) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_only_the_first_manifest_is_sound),
+		cmocka_unit_test(test_either_checksum_finds_damage),
+	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -3,6 +3,7 @@
 #include "worker.h"
 
 #include "backup/catalog.h"
+#include "backup/file_sums.h"
 #include "backup/request.h"
 #include "backup/backups.h"
 
@@ -79,12 +80,12 @@ static json_t *chain_with_sums(const struct keep *k, const json_t *list, const j
 			       const json_t *disk)
 {
 	json_auto_t *ids = json_array();
-	char sum[SHELF_SUM_SIZE];
+	struct file_sums log;
 
 	for (; backup; backup = shelf_find(list, "id", jsonr_str(backup, "parent"))) {
-		if (shelf_sum(AT_FDCWD, place_sums(k, jsonr_str(backup, "id"), disk).text, false,
-			      sum, NULL) < 0 ||
-		    strcmp(sum, jsonr_str(disk_in(backup, disk), "sums_sha256")) != 0)
+		if (file_sums_read(AT_FDCWD, place_sums(k, jsonr_str(backup, "id"), disk).text,
+				   FILE_SUMS_SHA256, &log, NULL) < 0 ||
+		    strcmp(log.sha256, jsonr_str(disk_in(backup, disk), "sums_sha256")) != 0)
 			break;
 		json_array_insert(ids, 0, json_object_get(backup, "id"));
 		if (!HAS(disk_in(backup, disk), "changes"))
@@ -151,15 +152,17 @@ static bool sync_folder(const char *path)
 static bool seal_disk(struct keep *k, json_t *disk)
 {
 	static const char *const temporary[] = { "since", "path", "bitmap", "compare" };
-	char sum[SHELF_SUM_SIZE], of_sums[SHELF_SUM_SIZE];
-	json_int_t bytes =
-		shelf_sum(AT_FDCWD, place_file(k, disk, ".qcow2").text, true, sum, &k->err);
+	const unsigned flags = FILE_SUMS_SHA256 | FILE_SUMS_SYNC;
+	struct file_sums file, log;
 
-	if (bytes < 0 ||
-	    shelf_sum(AT_FDCWD, place_file(k, disk, SHELF_SUMS).text, true, of_sums, &k->err) < 0)
+	if (file_sums_read(AT_FDCWD, place_file(k, disk, ".qcow2").text, flags | FILE_SUMS_GMAC,
+			   &file, &k->err) < 0 ||
+	    file_sums_read(AT_FDCWD, place_file(k, disk, SHELF_SUMS).text, flags, &log, &k->err) <
+		    0)
 		return false;
-	json_object_update_new(disk, json_pack("{s:I, s:s, s:s}", "file_bytes", bytes, "sha256",
-					       sum, "sums_sha256", of_sums));
+	json_object_update_new(disk, json_pack("{s:I, s:s, s:s, s:s}", "file_bytes",
+					       (json_int_t)file.bytes, "sha256", file.sha256,
+					       "gmac", file.gmac, "sums_sha256", log.sha256));
 	for (size_t i = 0; i < ARRAY_SIZE(temporary); i++)
 		json_object_del(disk, temporary[i]);
 	return true;
