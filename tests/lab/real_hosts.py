@@ -18,6 +18,7 @@ import pytest
 import debroot
 import figures
 from conftest import FAILED
+from datakit import bare_guest
 from hostkit import NAS, PATIENCE_S, Host, Site, side_by_side
 from hostswitch import BEACON_PERIOD_S
 from labproc import wait_for
@@ -249,6 +250,25 @@ def test_an_update_empties_reboots_and_fills_a_host(story):
     host.up(boot)
     assert story.owner_and_others()[0] is host and story.has_run_since(since)
     story.await_guard()
+
+
+def test_a_disk_migrates_and_is_backed_up_to_the_nas(story):
+    """The relays and the backup's writer meet AppArmor, systemd and NFS only here."""
+    _, source, target = story.owner_and_others()
+    side_by_side(lambda host: host.sh("mkdir -p /var/own /srv/domus/backups"), story.site.hosts)
+    source.sh("domus pool create own /var/own && domus repository create nas /srv/domus/backups")
+    wait_for(lambda: source.sh("domus events").count("has its own") == 2, PATIENCE_S, "the hosts do not find their directories", 2)
+    source.sh("domus volume create own/db1 8M --format raw")
+    [source] = [host for host in story.site.hosts if host.run("test -e /var/own/db1.raw").status == 0]
+    target = next(host for host in (target, *story.site.hosts) if host is not source)
+    data = source.sh("dd if=/dev/urandom of=/var/own/db1.raw bs=1M seek=1 count=7 conv=notrunc status=none && md5sum </var/own/db1.raw")
+    source.sh(f"echo '{bare_guest('db1', 'own/db1')}' | domus guest define - && domus guest start db1 && domus backup create db1 --compress")
+    target.sh(f"domus guest migrate db1 {target.name} --with-disks && domus backup create db1")
+    target.sh("domus guest stop db1 --now && domus backup create db1 && domus guest delete db1 --disks --yes")
+    assert [backup["disks"][0]["changes"] for backup in target.domus("backup list db1")].count(True) == 2
+    target.sh("domus backup restore db1 --pool default --yes")
+    assert target.sh("md5sum <$(find /srv/domus -name db1.raw)") == data
+    target.sh("domus guest delete db1 --disks --yes && domus repository delete nas && domus pool delete own")
 
 
 def test_the_guest_survives_a_host_that_hangs(story):
