@@ -3,6 +3,9 @@
 
 gap     the longest time between two pages of a client that asks every 10 ms
 total   from the start of `domus guest migrate` or `virsh migrate --live` to its end, without a client
+boot    from the start of a bare QEMU to its first page
+
+The peer "bare" has only a disk and a NIC. "alike" is a bare QEMU with the other devices of Domus's guest too.
 """
 
 from __future__ import annotations
@@ -24,7 +27,11 @@ from labkit import Lab, Node, longest_gap  # noqa: E402
 from rawguest import RawGuest, web_guest  # noqa: E402
 
 RUNS = int(os.environ.get("RUNS") or 11)
-RATIOS = {"gap_ratio_bare": ("gap", "bare_gap"), "total_ratio_virsh": ("total", "virsh_total"), "tls_cost": ("total", "plain_total")}
+BOOTS = 7
+RATIOS = {"gap_ratio_bare": ("gap", "bare_gap"), "total_ratio_virsh": ("total", "virsh_total"), "tls_cost": ("total", "plain_total"),
+          "gap_ratio_alike": ("gap", "alike_gap")}
+PORTS = [f"pcie-root-port,chassis={port + 1},addr=0x1c.{port},multifunction=on,id=port{port}" for port in range(8)]
+DEVICES = {"bare": [], "alike": [*PORTS, "virtio-rng-pci", "virtio-balloon-pci", "vmgenid,guid=0d000000-0000-4000-8000-000000000004"]}
 
 
 class Movers:
@@ -40,15 +47,21 @@ class Movers:
         libvirt.write_peer()
         first.exec("virsh", "create", "/srv/peer.xml")
         cluster.page("peer")
-        cluster.numbers["bare"] = 3
-        (cluster.lab.folder / "srv/bare.raw").write_bytes(bytes(1 << 20))
-        self.qemu = self.start_bare(first)
-        cluster.page("bare")
+        self.cluster, self.qemus = cluster, {}
+        for name in DEVICES:
+            cluster.numbers[name] = len(cluster.numbers) + 1
+            (cluster.lab.folder / f"srv/{name}.raw").write_bytes(bytes(1 << 20))
+            self.boot(name)
 
-    @staticmethod
-    def start_bare(node: Node, *more: str) -> RawGuest:
+    def start_bare(self, name: str, node: Node, *more: str) -> RawGuest:
         """With 8 KiB more, for the reason that hypervisor/qemu/machine/qemu_argv.c gives."""
-        return web_guest(node, "0d000000-0000-4000-8000-000000000003", "bare", 3, "/srv/bare.raw", "-m", "131080K", *more)
+        number, devices = self.cluster.numbers[name], [word for device in DEVICES[name] for word in ("-device", device)]
+        return web_guest(node, f"0d00000{number}-0000-4000-8000-000000000000", name, number, f"/srv/{name}.raw", "-m", "131080K", *devices, *more)
+
+    def boot(self, name: str) -> None:
+        self.qemus[name] = self.start_bare(name, self.ends[name][0])
+        self.cluster.client(name, page="/", every_ms=50).wait_for_page(60)
+        self.cluster.stop_clients()
 
     def turn(self, name: str) -> list[Node]:
         self.ends[name].reverse()
@@ -62,13 +75,13 @@ class Movers:
         source, target = self.turn("virsh")
         source.exec("virsh", "migrate", "--live", "--unsafe", "peer", f"qemu+tcp://{target.name}/system")
 
-    def bare(self) -> None:
+    def bare(self, name: str) -> None:
         """With the limits that Domus sets."""
-        target = self.turn("bare")[1]
-        old, self.qemu = self.qemu, self.start_bare(target, "-incoming", f"tcp:{target.address}:4444")
+        target = self.turn(name)[1]
+        old, self.qemus[name] = self.qemus[name], self.start_bare(name, target, "-incoming", f"tcp:{target.address}:4444")
         old.qmp.do("migrate-set-parameters", **{"max-bandwidth": 4 << 30, "downtime-limit": 20})
         old.qmp.do("migrate", uri=f"tcp:{target.address}:4444")
-        self.qemu.qmp.wait_for_status("running")
+        self.qemus[name].qmp.wait_for_status("running")
         old.kill()
 
 
@@ -90,10 +103,14 @@ def measure(cluster: Cluster) -> dict[str, list[float]]:
     movers, found = Movers(cluster), defaultdict(list)
     for _ in range(RUNS):
         found["gap"].append(gap(cluster, "web1", movers.domus))
-        found["bare_gap"].append(gap(cluster, "bare", movers.bare))
+        for name in DEVICES:
+            found[f"{name}_gap"].append(gap(cluster, name, lambda: movers.bare(name)))
         found["total"].append(total(movers.domus))
         found["virsh_total"].append(total(movers.virsh))
         found["plain_total"].append(total(lambda: movers.domus("--plain")))
+    for name in BOOTS * list(DEVICES):
+        movers.qemus[name].kill()
+        found[f"{name}_boot"].append(total(lambda: movers.boot(name)))
     return found
 
 
@@ -107,7 +124,7 @@ def main() -> None:
         cluster.stop_clients()
         cluster.lab.down()
     median = {name: statistics.median(values) for name, values in found.items()}
-    summed = {f"migrate.{name}_ms": {"value": round(median[name]), "unit": "ms", "runs": RUNS, "min": round(min(values)), "max": round(max(values))}
+    summed = {f"migrate.{name}_ms": {"value": round(median[name]), "unit": "ms", "runs": len(values), "min": round(min(values)), "max": round(max(values))}
               for name, values in found.items()}
     summed |= {f"migrate.{name}": {"value": round(median[ours] / median[peer], 2), "unit": ": 1", "runs": RUNS} for name, (ours, peer) in RATIOS.items()}
     print(*(f"{name:28} {one}" for name, one in summed.items()), sep="\n")
