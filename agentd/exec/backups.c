@@ -137,12 +137,13 @@ static bool begin_stopped(struct job *j, const struct guest *g)
 	return j->busy;
 }
 
+/* The epoch of an inherited job is too old for its volumes. It only ends, and the wish orders a new one. */
 void step_backup(struct job *j)
 {
 	const struct guest *g = model_guest(j->x->conf.model, j->op.guest);
 
-	if (!j->asked && wish_of(g) && !map_get(j->x->backups, g->name) && holds_guest(j, g) &&
-	    begin_stopped(j, g))
+	if (!j->asked && !j->inherited && wish_of(g) && !map_get(j->x->backups, g->name) &&
+	    holds_guest(j, g) && begin_stopped(j, g))
 		return;
 	j->asked = true;
 	if (j->tickets.n)
