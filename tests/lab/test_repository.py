@@ -40,6 +40,39 @@ def damage(file):
     file.write_bytes(file.read_bytes()[:-6] + b"damage")
 
 
+def test_a_backup_of_a_stopped_guest_outlasts_its_agent(cluster, nas):
+    make(cluster, "slow")
+    cluster.ask("backup", "create", "slow", "--to", "nas")
+    [sums] = cluster.lab.folder.glob("srv/**/slow/*/disk0.sums")
+    sums.unlink()
+    os.mkfifo(sums)     # the next backup hangs there
+    cluster.ask("backup", "create", "slow", "--no-wait")
+    for node in cluster.lab.nodes:
+        node.agent("kill")
+    sums.unlink()
+    for node in cluster.lab.nodes:
+        node.agent("start")
+    cluster.settle()
+    wait_for(lambda: not cluster.guest("slow")["backups"]["wanted"], 60, "the backup does not end", 0.1)
+    assert not cluster.guest("slow")["backups"]["failed"] and len(ids(cluster, "slow")) == 2
+
+
+def test_an_id_finds_a_backup_under_a_forgotten_name(cluster, nas):
+    make(cluster, "maiden")
+    cluster.ask("backup", "create", "maiden", "--to", "nas")
+    [old] = ids(cluster, "maiden")
+    Disks(cluster).write("maiden", "later")
+    cluster.ask("guest", "rename", "maiden", "married")
+    cluster.ask("backup", "create", "married")
+    cluster.ask("guest", "delete", "married", "--disks", "--yes")
+    cluster.ask("backup", "restore", "married")
+    assert f"restore married {old}" in refusal(lambda: cluster.ask("backup", "restore", "maiden", old)).text
+    cluster.ask("backup", "restore", "married", old)
+    assert Disks(cluster).read("maiden") == "maiden 1"
+    make(cluster, "unrelated")
+    assert "has no backup" in refusal(lambda: cluster.ask("backup", "delete", "unrelated", old)).text
+
+
 def test_a_restore_gives_the_same_guest_back(cluster, nas):
     disks = Disks(cluster)
     make(cluster, "same", nics=[{"bridge": "br0"}], firmware="uefi", tpm=True)

@@ -243,14 +243,31 @@ static json_t *newest(const json_t *list)
 	return json_array_get(list, 0);
 }
 
+/* The ledger does not know the former names of a guest that was deleted and restored. */
+static void add_from_all_directories(struct cli *cli, struct backup_view *view)
+{
+	_cleanup_(backup_view_clear) struct backup_view all = { 0 };
+	json_t *backup;
+	size_t i;
+
+	backup_gather(cli, NULL, cli->options[OPT_IN], &all);
+	json_array_foreach(all.list, i, backup)
+		if (!strcmp(cli_str(backup, "owner"), cli->args[0]) &&
+		    !cli_member(view->list, "id", cli_str(backup, "id")))
+			json_array_append(view->list, backup);
+	catalog_sort(view->list);
+}
+
 int backup_choose(struct cli *cli, const char *id, struct backup_view *view)
 {
 	int ret = backup_gather(cli, cli->args[0], cli->options[OPT_IN], view);
+	bool is_named = id && strcmp(id, "latest") != 0;
 
 	if (ret)
 		return ret;
-	view->chosen = id && strcmp(id, "latest") != 0 ? cli_member(view->list, "id", id)
-						       : newest(view->list);
+	if (is_named && view->guest && !cli_member(view->list, "id", id))
+		add_from_all_directories(cli, view);
+	view->chosen = is_named ? cli_member(view->list, "id", id) : newest(view->list);
 	if (!view->chosen)
 		return cli_error(
 			cli, EXIT_REFUSED, "backup %s: %s has no %s%s; see `domus backup list`",

@@ -53,6 +53,9 @@ static int check_newest(const struct restore *r)
 	const json_t *known = json_object_get(r->view.guest, "backups"), *chosen = r->view.chosen,
 		     *first = json_array_get(r->view.list, 0);
 
+	if (backup_id_given(r->cli) && cli_flag(r->cli, OPT_DRY_RUN) && *cli_str(chosen, "problem"))
+		cli_error(r->cli, 0, "backup %s is damaged: %s", id_of(chosen),
+			  cli_str(chosen, "problem"));
 	if (backup_id_given(r->cli))
 		return 0;
 	if (strcmp(cli_str(known, "last"), id_of(chosen)) > 0)
@@ -107,8 +110,8 @@ static int check_owner(const struct restore *r)
 	if (*owner && strcmp(owner, r->name) != 0 && !cli_flag(cli, OPT_AS))
 		return cli_error(cli, EXIT_REFUSED,
 				 "backup restore: that guest is called %s now; run `domus backup "
-				 "restore %s`, or restore beside it with --as",
-				 owner, owner);
+				 "restore %s %s`, or restore beside it with --as",
+				 owner, owner, backup_id_given(cli) ?: "latest");
 	if (old && strcmp(cli_str(old, "uuid"), catalog_uuid(r->view.chosen)) != 0)
 		return cli_error(
 			cli, EXIT_REFUSED,
