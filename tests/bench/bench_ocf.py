@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-"""ocf:domus:guest beside ocf:heartbeat:VirtualDomain with libvirt: one lab, one Pacemaker, one kind of guest, one after the other.
+"""ocf:domus:guest beside ocf:heartbeat:VirtualDomain with libvirt: one lab, one Pacemaker, one kind of guest. The moves take turns.
 
 move            from `crm_resource --move` until Pacemaker has the resource on the target
+dummy_move      the same for ocf:pacemaker:Dummy, which does nothing: Pacemaker's own share
+migrate_to, migrate_from, stop      the agent's actions in these moves, from Pacemaker's log
 crash_to_page   from the loss of the node's power to the first page of the guest's next boot; the node is never Pacemaker's DC
 monitor         one call of the agent, as a whole process
 failed_migration_outage     a client's longest gap, from the order until Pacemaker has cleaned up; the stream is reset in the middle
@@ -10,6 +12,7 @@ failed_migration_outage     a client's longest gap, from the order until Pacemak
 from __future__ import annotations
 
 import os
+import re
 import statistics
 import sys
 import time
@@ -23,8 +26,9 @@ from clusterkit import Cluster  # noqa: E402
 from labkit import Lab, Node, guest_cmdline, longest_gap, wait_for  # noqa: E402
 from pcmkkit import OCF_DIR, OPERATIONS, Pacemaker, primitive  # noqa: E402
 
-RUNS = int(os.environ.get("RUNS") or 3)
+RUNS = int(os.environ.get("RUNS") or 7)
 MONITORS = 20
+PREFIXES = {"peer": "ocf.virtualdomain_", "web1": "ocf."}
 PEER = {"config": "/srv/peer.xml", "hypervisor": "qemu:///system", "migration_transport": "tcp", "migrate_options": "--unsafe"}
 DOMAIN = """<domain type='qemu'>
 <name>peer</name>
@@ -94,17 +98,31 @@ def monitors(pcmk: Pacemaker, name: str, agent: str, params: dict[str, str]) -> 
     return [float(line) for line in said.split()]
 
 
-def move(pcmk: Pacemaker, name: str) -> float:
-    """One live migration."""
-    boot, target = pcmk.cluster.page(name).boot, next_node(pcmk, name)
+def move_resource(pcmk: Pacemaker, name: str) -> float:
+    """One move to the next node."""
+    target = next_node(pcmk, name)
     pcmk.run("crm_resource", "--wait")
     start = time.monotonic()
     pcmk.run("crm_resource", "--move", "-r", name, "--node", target)
     pcmk.wait_on(name, target)
     took = ms_since(start)
     pcmk.run("crm_resource", "--clear", "-r", name)
+    return took
+
+
+def move(pcmk: Pacemaker, name: str) -> float:
+    """One live migration."""
+    boot = pcmk.cluster.page(name).boot
+    took = move_resource(pcmk, name)
     assert pcmk.cluster.page(name).boot == boot, f"{name} was restarted"
     return took
+
+
+def action_times(pcmk: Pacemaker, name: str, action: str) -> list[float]:
+    """In milliseconds, of all nodes."""
+    log = "".join(node.exec("cat", "/var/log/pacemaker/pacemaker.log").stdout for node in pcmk.lab.nodes)
+    return [float(number) * (1000 if unit == "s" else 1)
+            for number, unit in re.findall(rf"{name} {action} \(call .*execution time ([\d.]+)(m?s)", log)]
 
 
 def crash(pcmk: Pacemaker, name: str) -> float:
@@ -142,21 +160,37 @@ def failed_migration(pcmk: Pacemaker) -> float:
     return longest_gap(client.stop()) * 1000
 
 
+def moves(pcmk: Pacemaker) -> dict[str, list[float]]:
+    """In turns, since a shared machine's speed drifts by a third within minutes."""
+    found: dict[str, list[float]] = defaultdict(list)
+    pcmk.create(primitive("dummy", "ocf:pacemaker:Dummy", {}, {"allow-migrate": "true"}, OPERATIONS))
+    for _ in range(2 * RUNS):
+        found["ocf.dummy_move_ms"].append(move_resource(pcmk, "dummy"))
+        for name, prefix in PREFIXES.items():
+            found[f"{prefix}move_ms"].append(move(pcmk, name))
+    pcmk.run("crm_resource", "--delete", "-r", "dummy", "-t", "primitive")
+    return found | {f"{prefix}{action}_ms": action_times(pcmk, name, action)
+                    for name, prefix in PREFIXES.items() for action in ("migrate_to", "migrate_from", "stop")}
+
+
 def measure(pcmk: WithLibvirt) -> dict[str, list[float]]:
     """All figures, by name."""
-    found: dict[str, list[float]] = defaultdict(list)
-
-    def common(prefix: str, name: str, agent: str, params: dict[str, str]) -> None:
+    def alone(name: str, agent: str, params: dict[str, str]) -> None:
+        pcmk.run("crm_resource", "--wait")
         pcmk.cluster.page(name, deadline_s=90)
-        found[f"ocf.{prefix}monitor_ms"] = monitors(pcmk, name, agent, params)
-        found[f"ocf.{prefix}move_ms"] = [move(pcmk, name) for _ in range(2 * RUNS)]
-        found[f"ocf.{prefix}crash_to_page_ms"] = [crash(pcmk, name) for _ in range(RUNS)]
+        found[f"{PREFIXES[name]}monitor_ms"] = monitors(pcmk, name, agent, params)
+        found[f"{PREFIXES[name]}crash_to_page_ms"] = [crash(pcmk, name) for _ in range(RUNS)]
 
     pcmk.add_peer()
-    common("virtualdomain_", "peer", "heartbeat/VirtualDomain", PEER)
-    pcmk.run("crm_resource", "--delete", "-r", "peer", "-t", "primitive")
     pcmk.add_guest("web1", cleanup_delay="2")
-    common("", "web1", "domus/guest", {"config": "/srv/web1.json"})
+    for name in PREFIXES:
+        pcmk.cluster.page(name, deadline_s=90)
+    found = moves(pcmk)
+    pcmk.run("crm_resource", "-r", "web1", "--meta", "-p", "target-role", "-v", "Stopped")
+    alone("peer", "heartbeat/VirtualDomain", PEER)
+    pcmk.run("crm_resource", "--delete", "-r", "peer", "-t", "primitive")
+    pcmk.run("crm_resource", "-r", "web1", "--meta", "-d", "target-role")
+    alone("web1", "domus/guest", {"config": "/srv/web1.json"})
     pcmk.run("crm_resource", "-r", "web1", "-p", "migration_speed", "-v", "8")
     found["ocf.failed_migration_outage_ms"] = [failed_migration(pcmk) for _ in range(RUNS)]
     return found
