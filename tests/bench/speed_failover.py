@@ -32,7 +32,10 @@ from pcmkkit import OPERATIONS, primitive  # noqa: E402
 
 RUNS = int(os.environ.get("RUNS") or 7)
 TOKENS = {"fast": 1000, "steady": 3000}
-BARE = """<domain type='qemu'><name>{name}</name><uuid>0d000000-0000-4000-8000-0000000010{number:02}</uuid>
+# VirtualDomain finds the name only on a line of its own.
+BARE = """<domain type='qemu'>
+<name>{name}</name>
+<uuid>0d000000-0000-4000-8000-0000000010{number:02}</uuid>
 <memory unit='MiB'>32</memory><features><acpi/></features><os><type machine='q35'>hvm</type></os>
 <devices><controller type='usb' model='none'/><memballoon model='none'/>
 <disk type='file'><driver name='qemu' type='raw' cache='none'/><source file='/srv/{name}.raw'/><target dev='vda' bus='virtio'/>
