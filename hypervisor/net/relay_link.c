@@ -7,9 +7,11 @@
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <stdio.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 
-#define READ_AHEAD (256 * 1024)
+#define BATCH_BYTES  ((size_t)256 * 1024)
+#define BUFFER_BYTES ((long)BATCH_BYTES + 1024) /* with the headers and tags of its records */
 
 static unsigned server_key(SSL *tls, const char *identity, unsigned char *key, unsigned room)
 {
@@ -40,14 +42,28 @@ static SSL *tls_new(bool is_source)
 		SSL_CTX_set_verify(ctx, is_source ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, NULL);
 		SSL_CTX_set_psk_client_callback(ctx, client_key);
 		SSL_CTX_set_psk_server_callback(ctx, server_key);
-		SSL_CTX_set_mode(ctx, SSL_MODE_ENABLE_PARTIAL_WRITE);
 		SSL_CTX_set_options(ctx, SSL_OP_IGNORE_UNEXPECTED_EOF);
-		SSL_CTX_set_read_ahead(ctx, 1);
-		SSL_CTX_set_default_read_buffer_len(ctx, (size_t)READ_AHEAD);
 		tls = SSL_new(ctx);
 	}
 	SSL_CTX_free(ctx);
 	return tls;
+}
+
+/*
+ * Alone, OpenSSL sends each record of 16 KiB as a segment of its own. Its read-ahead is no cure for
+ * the reads: it moves the rest of its buffer after each record.
+ */
+static bool attach_buffered(SSL *tls, int fd)
+{
+	BIO *buffer = BIO_new(BIO_f_buffer()), *socket = BIO_new_socket(fd, BIO_NOCLOSE);
+
+	if (!buffer || !socket || BIO_set_buffer_size(buffer, BUFFER_BYTES) != 1) {
+		BIO_free(buffer);
+		BIO_free(socket);
+		return false;
+	}
+	SSL_set_bio(tls, BIO_push(buffer, socket), buffer);
+	return true;
 }
 
 int link_open(struct link *link, const struct relay_conf *conf, struct err *ret_err)
@@ -57,7 +73,7 @@ int link_open(struct link *link, const struct relay_conf *conf, struct err *ret_
 	if (!*conf->key)
 		return 0;
 	link->tls = tls_new(conf->is_source);
-	if (!link->tls || SSL_set_fd(link->tls, link->fd) != 1 ||
+	if (!link->tls || !attach_buffered(link->tls, link->fd) ||
 	    SSL_set_app_data(link->tls, link) != 1)
 		return err_set(ret_err, -EPROTO, "OpenSSL cannot set up TLS 1.3");
 	(conf->is_source ? SSL_set_connect_state : SSL_set_accept_state)(link->tls);
@@ -90,12 +106,15 @@ static ssize_t plain_result(struct link *link, ssize_t n, short events)
 
 static ssize_t tls_result(struct link *link, int n)
 {
-	int error = SSL_get_error(link->tls, n);
+	int error;
 
+	if (n > 0)
+		return n;
+	error = SSL_get_error(link->tls, n);
 	ERR_clear_error();
 	if (error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE)
 		return wait_for(link, error == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT);
-	return n > 0 ? n : error == SSL_ERROR_SSL ? -EPROTO : -ECONNRESET;
+	return error == SSL_ERROR_SSL ? -EPROTO : -ECONNRESET;
 }
 
 ssize_t link_read(struct link *link, void *data, size_t len)
@@ -105,9 +124,25 @@ ssize_t link_read(struct link *link, void *data, size_t len)
 	return plain_result(link, recv(link->fd, data, len, 0), POLLIN);
 }
 
+/* The buffer is empty before each batch, and takes all of it. */
+static ssize_t write_batch(struct link *link, const void *data, size_t len)
+{
+	BIO *buffer = SSL_get_wbio(link->tls);
+	ssize_t n =
+		link->batch
+			?: tls_result(link, SSL_write(link->tls, data, (int)MIN(len, BATCH_BYTES)));
+
+	if (n < 0)
+		return n;
+	link->batch = BIO_flush(buffer) == 1 ? 0 : n;
+	if (!link->batch)
+		return n;
+	return BIO_should_retry(BIO_next(buffer)) ? wait_for(link, POLLOUT) : -ECONNRESET;
+}
+
 ssize_t link_write(struct link *link, const void *data, size_t len)
 {
 	if (link->tls)
-		return tls_result(link, SSL_write(link->tls, data, (int)len));
+		return write_batch(link, data, len);
 	return plain_result(link, send(link->fd, data, len, MSG_NOSIGNAL), POLLOUT);
 }

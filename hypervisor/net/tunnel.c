@@ -5,8 +5,6 @@
 
 #include "base/mem.h"
 
-#include <netinet/in.h>
-#include <netinet/tcp.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -44,13 +42,6 @@ static bool fill(struct flow *f)
 	return f->len || f->end;
 }
 
-/* OpenSSL writes each record of 16 KiB by itself. Corked, they leave in large segments. */
-static void cork(const struct link *link, int on)
-{
-	if (link->tls)
-		setsockopt(link->fd, IPPROTO_TCP, TCP_CORK, &on, sizeof(on));
-}
-
 /* After a failed write the stream has a gap, so that side must get nothing more. */
 static bool drain(struct flow *f)
 {
@@ -58,11 +49,9 @@ static bool drain(struct flow *f)
 
 	if (!f->len)
 		return false;
-	cork(f->to, 1);
 	while (f->done < f->len &&
 	       (n = link_write(f->to, f->block + f->done, f->len - f->done)) > 0)
 		f->done += (size_t)n;
-	cork(f->to, 0);
 	if (n == -EAGAIN)
 		return false;
 	if (n < 0)
