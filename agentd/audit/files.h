@@ -29,7 +29,10 @@ struct audit_query {
 	bool refused;
 };
 
-/* Appends {records, more}: the newest matches, newest first, within AUDIT_PAGE_BYTES. */
-void audit_find(const char *directory, const struct audit_query *q, struct buf *out);
+/*
+ * Appends {records, more}: the newest matches, newest first, within AUDIT_PAGE_BYTES. It reads all
+ * files if their index is damaged or has no room. False: memory ran out, and nothing was appended.
+ */
+bool audit_find(const char *directory, const struct audit_query *q, struct buf *out);
 
 #endif

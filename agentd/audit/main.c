@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus-audit DIRECTORY [QUERY]: stores the records on its standard input, and then answers the
  * query, which is JSON. It exits with 1 if a record was not stored. */
-#include "audit/files.h"
+#include "audit/index.h"
 
 #include "base/mem.h"
 
@@ -21,8 +21,8 @@ static void answer(const char *directory, const char *text)
 		.refused = json_is_true(json_object_get(query, "refused")),
 	};
 
-	audit_find(directory, &q, &out);
-	fputs(out.data, stdout);
+	if (audit_find(directory, &q, &out))
+		fputs(out.data, stdout);
 }
 
 int main(int argc, char **argv)
@@ -42,5 +42,7 @@ int main(int argc, char **argv)
 		fputs(err.text, stderr);
 	if (argc == 3)
 		answer(argv[1], argv[2]);
+	else
+		audit_index_catch_up(argv[1]);
 	return err.code != 0;
 }

@@ -3,7 +3,7 @@
 ROOMS += audit
 audit.dir := agentd/audit
 audit.may := base
-audit.pkg := jansson
+audit.pkg := jansson sqlite3
 audit.units := audit
 
 PROGRAMS += domus-audit

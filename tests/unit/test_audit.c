@@ -2,11 +2,12 @@
  * The files of the audit log: pages, filters, damage, and how long records stay. */
 #include "kit/kit.h"
 
-#include "audit/files.h"
+#include "audit/index.h"
 #include "base/mem.h"
 #include "base/mono.h"
 #include "base/temp.h"
 
+#include <fcntl.h>
 #include <jansson.h>
 #include <limits.h>
 #include <unistd.h>
@@ -34,7 +35,7 @@ static size_t count(const struct temp *t, struct audit_query q)
 		const json_t *record;
 		size_t i;
 
-		audit_find(t->path, &q, &text);
+		assert_true(audit_find(t->path, &q, &text));
 		assert_true(text.len < AUDIT_PAGE_BYTES + 64);
 		page = json_loads(text.data, 0, NULL);
 		assert_non_null(page);
@@ -97,6 +98,101 @@ static void test_damage_and_floods_cost_nothing_else(void **state)
 	assert_int_equal(count(&t, (struct audit_query){ 0 }), 2);
 }
 
+static int open_in(const struct temp *t, const char *file)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/%s", t->path, file);
+	return open(path, O_RDWR);
+}
+
+/* As after a power failure: the index has lines that the file has lost, and others took their place. */
+static void test_the_index_follows_the_files(void **state)
+{
+	_cleanup_(temp_close) struct temp t = { 0 };
+	const struct audit_query later = { .since_us = DAY_US + 100 };
+	int fd;
+
+	(void)state;
+	assert_int_equal(temp_open(&t, "/var/tmp", "domus-test"), 0);
+	for (int i = 1; i <= 3; i++) {
+		store(&t, "ann", DAY_US + i);
+		assert_int_equal(count(&t, (struct audit_query){ .user = "ann" }), i);
+	}
+	fd = open_in(&t, "1-ann");
+	assert_int_equal(ftruncate(fd, lseek(fd, 0, SEEK_END) / 3), 0);
+	for (int i = 0; i < 4; i++)
+		store(&t, "ann", later.since_us + i);
+	assert_int_equal(count(&t, later), 4);
+	assert_int_equal(count(&t, (struct audit_query){ 0 }), 5);
+	assert_int_equal(ftruncate(fd, 0), 0);
+	assert_int_equal(count(&t, (struct audit_query){ 0 }), 0);
+	close(fd);
+}
+
+static bool count_place(void *ctx, const char *file, int64_t at)
+{
+	(void)file;
+	(void)at;
+	return ++*(size_t *)ctx;
+}
+
+static size_t places(const struct temp *t, struct audit_query q)
+{
+	size_t n = 0;
+
+	assert_true(audit_index_walk(t->path, false, &q, count_place, &n));
+	return n;
+}
+
+/* Whichever page of the index is damaged, no record is missed. A search reads only its own. */
+static void test_a_damaged_index_is_rebuilt(void **state)
+{
+	_cleanup_(temp_close) struct temp t = { 0 };
+	const char rubbish[4096] = "rubbish";
+
+	(void)state;
+	assert_int_equal(temp_open(&t, "/var/tmp", "domus-test"), 0);
+	for (int i = 1; i <= 500; i++)
+		store(&t, i % 100 ? "ann" : "bob", DAY_US + i);
+	for (off_t at = 0;; at += sizeof(rubbish)) {
+		int fd;
+
+		assert_int_equal(count(&t, (struct audit_query){ .user = "ann" }), 495);
+		assert_int_equal(count(&t, (struct audit_query){ .user = "bob" }), 5);
+		assert_int_equal(count(&t, (struct audit_query){ 0 }), 500);
+		assert_int_equal(places(&t, (struct audit_query){ .user = "bob" }), 5);
+		fd = open_in(&t, AUDIT_INDEX);
+		assert_true(fd >= 0);
+		if (at >= lseek(fd, 0, SEEK_END)) {
+			close(fd);
+			return;
+		}
+		assert_int_equal(pwrite(fd, rubbish, sizeof(rubbish), at), sizeof(rubbish));
+		close(fd);
+	}
+}
+
+static void test_storing_keeps_the_backlog_short(void **state)
+{
+	_cleanup_(temp_close) struct temp t = { 0 };
+	off_t sizes[2];
+
+	(void)state;
+	assert_int_equal(temp_open(&t, "/var/tmp", "domus-test"), 0);
+	for (int round = 0; round < 2; round++) {
+		int fd;
+
+		for (int i = 0; i < 4000; i++)
+			store(&t, "ann", DAY_US * (round + 1) + i);
+		audit_index_catch_up(t.path);
+		fd = open_in(&t, AUDIT_INDEX);
+		sizes[round] = lseek(fd, 0, SEEK_END);
+		close(fd);
+	}
+	assert_true(sizes[0] > 0 && sizes[1] > 5 * sizes[0]);
+}
+
 static void test_old_days_go(void **state)
 {
 	_cleanup_(temp_close) struct temp t = { 0 };
@@ -116,6 +212,9 @@ int main(void)
 		cmocka_unit_test(test_pages_and_filters),
 		cmocka_unit_test(test_parameters_cannot_hide_a_record),
 		cmocka_unit_test(test_damage_and_floods_cost_nothing_else),
+		cmocka_unit_test(test_the_index_follows_the_files),
+		cmocka_unit_test(test_a_damaged_index_is_rebuilt),
+		cmocka_unit_test(test_storing_keeps_the_backlog_short),
 		cmocka_unit_test(test_old_days_go),
 	};
 
