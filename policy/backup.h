@@ -42,5 +42,7 @@ uint32_t backup_node(const struct model *m, const struct guest *g);
 struct jsonw;
 void backup_claims_json(const struct model *m, const struct id *cluster, const char *path,
 			const struct guest *only, int64_t now_us, struct jsonw *j);
+/* Writes the key former: the names under which a guest may have older backups. */
+void backup_former_json(const struct backups *b, struct jsonw *j);
 
 #endif

@@ -117,6 +117,7 @@ void backup_order(const struct exec *x, const struct guest *g, const struct gues
 	jsonw_key(&w, "manifest");
 	jsonw_object(&w);
 	jsonw_kv_str(&w, "guest", g->name);
+	backup_former_json(g->backups, &w);
 	jsonw_kv_str(&w, "cluster", m->cluster);
 	jsonw_kv_str(&w, "cluster_id", id_text(&cluster, id));
 	jsonw_kv_str(&w, "default_cpu", g->cpu);

@@ -151,6 +151,15 @@ static void schedules_json(const struct model *m, const struct backups *b, const
 	jsonw_array_end(j);
 }
 
+void backup_former_json(const struct backups *b, struct jsonw *j)
+{
+	jsonw_key(j, "former");
+	jsonw_array(j);
+	for (size_t i = 0; i < b->former.n; i++)
+		jsonw_str(j, b->former.v[i].name);
+	jsonw_array_end(j);
+}
+
 static void claim_json(const struct model *m, const struct guest *g, const char *path,
 		       struct jsonw *j)
 {
@@ -162,11 +171,7 @@ static void claim_json(const struct model *m, const struct guest *g, const char 
 	jsonw_kv_str(j, "name", g->name);
 	if (b) {
 		jsonw_kv_bool(j, "inherited", b->inherited || (m->level < 9 && b->due_us));
-		jsonw_key(j, "former");
-		jsonw_array(j);
-		for (size_t i = 0; i < b->former.n; i++)
-			jsonw_str(j, b->former.v[i].name);
-		jsonw_array_end(j);
+		backup_former_json(b, j);
 		schedules_json(m, b, path, j);
 	}
 	jsonw_object_end(j);

@@ -45,21 +45,26 @@ static struct line path_in(const char *id, const char *file)
 	return line_join((const char *const[]){ id, "/", file, NULL });
 }
 
-static json_t *read_manifest(int shelf, const char *id)
+/* False: it cannot be read. */
+static bool read_text(int shelf, const char *id, const char *file, char ret[static MANIFEST_MAX])
 {
-	const int flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK;
-	_cleanup_(mem_freep) char *text = mem_alloc0(MANIFEST_MAX);
-	int fd = openat(shelf, path_in(id, SHELF_MANIFEST).text, flags);
-	bool deleted = fd < 0 && errno == ENOENT;
+	int fd = openat(shelf, path_in(id, file).text, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	ssize_t n = fd < 0 ? -1 : read(fd, ret, MANIFEST_MAX - 1);
+
+	if (fd >= 0)
+		close(fd);
+	ret[n < 0 ? 0 : n] = '\0';
+	return n >= 0;
+}
+
+static json_t *read_manifest(int shelf, const char *id, char text[static MANIFEST_MAX])
+{
+	bool deleted = !read_text(shelf, id, SHELF_MANIFEST, text) && errno == ENOENT;
 	json_auto_t *m = NULL;
 
 	if (deleted)
-		fd = openat(shelf, path_in(id, SHELF_DELETED).text, flags);
-	if (fd >= 0 && read(fd, text, MANIFEST_MAX - 1) > 0)
-		m = json_loads(text + saved_mark_length(text, strlen(text)), JSON_REJECT_DUPLICATES,
-			       NULL);
-	if (fd >= 0)
-		close(fd);
+		read_text(shelf, id, SHELF_DELETED, text);
+	m = json_loads(text + saved_mark_length(text, strlen(text)), JSON_REJECT_DUPLICATES, NULL);
 	if (!is_sound(m, id))
 		return json_pack("{s:s, s:s, s:b}", "id", id, "full", id, "damaged", 1);
 	json_object_del(m, "deleted");
@@ -70,14 +75,33 @@ static json_t *read_manifest(int shelf, const char *id)
 
 json_t *shelf_list(int shelf)
 {
+	_cleanup_(mem_freep) char *text = mem_alloc0(MANIFEST_MAX);
 	struct dirent **all = NULL;
 	json_t *list = json_array();
 
 	for (int i = scandirat(shelf, ".", &all, NULL, alphasort); i-- > 0; free(all[i]))
 		if (is_id(all[i]->d_name, ""))
-			json_array_append_new(list, read_manifest(shelf, all[i]->d_name));
+			json_array_append_new(list, read_manifest(shelf, all[i]->d_name, text));
 	free(all);
 	return list;
+}
+
+bool shelf_mentions(int root, const char *name, const char *word)
+{
+	int shelf = openat(root, name, O_DIRECTORY | O_CLOEXEC);
+	_cleanup_(mem_freep) char *text = mem_alloc0(MANIFEST_MAX);
+	struct dirent **all = NULL;
+	bool found = false;
+
+	if (shelf < 0)
+		return false;
+	for (int i = scandirat(shelf, ".", &all, NULL, NULL); i-- > 0; free(all[i]))
+		found = found || (is_id(all[i]->d_name, "") &&
+				  read_text(shelf, all[i]->d_name, SHELF_MANIFEST, text) &&
+				  strstr(text, word));
+	free(all);
+	close(shelf);
+	return found;
 }
 
 json_t *shelf_find(const json_t *list, const char *key, const char *value)

@@ -85,13 +85,19 @@ static void add_directory(int root, const char *name, const char *uuid, json_t *
 		close(shelf);
 }
 
-static void add_all(int root, json_t *all)
+/* @uuid NULL: those of all guests. @except has names as its keys, or is NULL. */
+static void add_all(int root, const char *uuid, const json_t *except, json_t *all)
 {
 	struct dirent **names = NULL;
 	int n = scandirat(root, ".", &names, NULL, alphasort);
 
-	for (int i = 0; i < n; free(names[i++]))
-		add_directory(root, names[i]->d_name, NULL, all);
+	for (int i = 0; i < n; free(names[i++])) {
+		const char *name = names[i]->d_name;
+
+		if (spec_name_ok(name) && !json_object_get(except, name) &&
+		    (!uuid || shelf_mentions(root, name, uuid)))
+			add_directory(root, name, uuid, all);
+	}
 	free((void *)names);
 }
 
@@ -114,32 +120,39 @@ static bool has_uuid(const json_t *list, const char *uuid)
 	return false;
 }
 
-/* The ledger lacks the names from before level 9, and those from a former cluster. */
-static void add_by_search(int root, const char *uuid, json_t *all)
+/* Adds those directories of the key former of @source that are not in @seen yet. */
+static void add_former(int root, const json_t *source, const char *uuid, json_t *seen, json_t *all)
 {
-	json_auto_t *everything = json_array();
-	json_t *backup;
+	const json_t *former;
 	size_t i;
 
-	add_all(root, everything);
-	json_array_foreach(everything, i, backup)
-		if (!strcmp(catalog_uuid(backup), uuid))
-			json_array_append(all, backup);
+	json_array_foreach(json_object_get(source, "former"), i, former) {
+		const char *name = json_string_value(former) ?: "";
+
+		if (json_object_get(seen, name))
+			continue;
+		json_object_set(seen, name, json_true());
+		add_directory(root, name, uuid, all);
+	}
 }
 
+/* The ledger lacks the names from before level 9, a deletion or a former cluster. Backups may have them. */
 static void add_guest(int root, const char *guest, const json_t *guests, json_t *all)
 {
+	json_auto_t *seen = json_pack("{s:b}", guest, 1);
 	const char *uuid = uuid_named(guests, guest);
-	const json_t *former;
+	const json_t *backup;
 	size_t i;
 
 	add_directory(root, guest, NULL, all);
 	if (!uuid)
 		return;
-	json_array_foreach(json_object_get(jsonr_object(guests, uuid), "former"), i, former)
-		add_directory(root, json_string_value(former) ?: "", uuid, all);
+	add_former(root, jsonr_object(guests, uuid), uuid, seen, all);
+	json_array_foreach(all, i, backup) /* it grows meanwhile */
+		if (!strcmp(catalog_uuid(backup), uuid))
+			add_former(root, backup, uuid, seen, all);
 	if (!has_uuid(all, uuid))
-		add_by_search(root, uuid, all);
+		add_all(root, uuid, seen, all);
 	catalog_sort(all);
 }
 
@@ -150,7 +163,7 @@ json_t *catalog_read(int root, const char *guest, const json_t *claims)
 	if (guest)
 		add_guest(root, guest, jsonr_object(claims, "guests"), all);
 	else
-		add_all(root, all);
+		add_all(root, NULL, NULL, all);
 	retention_judge(all, claims, time(NULL) * US_PER_S);
 	return all;
 }

@@ -66,9 +66,15 @@ def test_an_id_finds_a_backup_under_a_forgotten_name(cluster, nas):
     cluster.ask("backup", "create", "married")
     cluster.ask("guest", "delete", "married", "--disks", "--yes")
     cluster.ask("backup", "restore", "married")
+    new, listed = ids(cluster, "married")
+    assert listed == old
     assert f"restore married {old}" in refusal(lambda: cluster.ask("backup", "restore", "maiden", old)).text
     cluster.ask("backup", "restore", "married", old)
     assert Disks(cluster).read("maiden") == "maiden 1"
+    cluster.ask("guest", "delete", "married", "--disks", "--yes")
+    cluster.ask("backup", "restore", "maiden")
+    cluster.ask("backup", "restore", "maiden", new)
+    assert Disks(cluster).read("maiden") == "later"
     make(cluster, "unrelated")
     assert "has no backup" in refusal(lambda: cluster.ask("backup", "delete", "unrelated", old)).text
 
@@ -114,6 +120,7 @@ def test_a_restore_takes_no_older_backup_unasked(cluster, nas):
     assert not [volume for volume in cluster.ask("volume", "list") if volume["name"].startswith("stale-")]
     assert older in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
     assert "DAMAGED" in say(cluster, "backup", "list", "stale").stdout
+    assert f"backup {newer} is damaged" in say(cluster, "backup", "restore", "stale", newer, "--dry-run").stderr
     assert say(cluster, "repository", "check", "nas").returncode == 1
     shutil.rmtree(nas / "stale" / newer)
     assert "is not found here" in refusal(lambda: cluster.ask("backup", "restore", "stale")).text

@@ -243,7 +243,7 @@ static json_t *newest(const json_t *list)
 	return json_array_get(list, 0);
 }
 
-/* The ledger does not know the former names of a guest that was deleted and restored. */
+/* A guest that was restored under an old name has no trace of the names that it had later. */
 static void add_from_all_directories(struct cli *cli, struct backup_view *view)
 {
 	_cleanup_(backup_view_clear) struct backup_view all = { 0 };
