@@ -6,6 +6,7 @@
 
 #include "base/err.h"
 
+#include <stddef.h>
 #include <stdint.h>
 
 enum file_sums_flag {
@@ -22,5 +23,16 @@ struct file_sums {
 /* Reads @file, relative to the directory @dir, and blocks. 0 or -EIO. */
 int file_sums_read(int dir, const char *file, unsigned flags, struct file_sums *ret,
 		   struct err *ret_err);
+
+/* For a file that is being written: a thread hashes what is written in order from its start. */
+struct file_hasher;
+
+/* @fd is readable, and borrowed until file_hasher_finish. */
+struct file_hasher *file_hasher_start(int fd, unsigned flags);
+/* To be called after each write to the file. It does not wait for the thread. */
+void file_hasher_wrote(struct file_hasher *h, uint64_t at, size_t len);
+/* Once, after the last write. Reads the rest, and blocks. 0 or a negative errno. */
+int file_hasher_finish(struct file_hasher *h, struct file_sums *ret);
+void file_hasher_freep(struct file_hasher **hasher);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Encryption by a passphrase. A sealed text is the nonce, the tag and the encrypted secret. */
 #include "seal.h"
+#include "hex.h"
 
 #include "base/mem.h"
 
@@ -8,7 +9,6 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/rand.h>
-#include <stdio.h>
 #include <string.h>
 
 #define KEY_BYTES     32
@@ -21,12 +21,6 @@
 #define SCRYPT_R      8
 #define SCRYPT_MEMORY (256 << 20)
 
-static void to_hex(const unsigned char *bytes, size_t n, char *ret)
-{
-	for (size_t i = 0; i < n; i++)
-		snprintf(ret + 2 * i, 3, "%02x", bytes[i]);
-}
-
 static bool from_hex(const char *text, unsigned char *ret, size_t n)
 {
 	return strlen(text) == 2 * n && OPENSSL_hexstr2buf_ex(ret, n, NULL, text, '\0') == 1;
@@ -38,7 +32,7 @@ bool seal_new_salt(char ret[static SEAL_SALT_SIZE])
 
 	if (RAND_bytes(salt, sizeof(salt)) != 1)
 		return false;
-	to_hex(salt, sizeof(salt), ret);
+	hex_encode(salt, sizeof(salt), ret);
 	return true;
 }
 
@@ -50,7 +44,7 @@ bool seal_derive(const char *passphrase, const char *salt, char ret[static SEAL_
 	    EVP_PBE_scrypt(passphrase, strlen(passphrase), bytes, sizeof(bytes), SCRYPT_N, SCRYPT_R,
 			   1, SCRYPT_MEMORY, key, sizeof(key)) != 1)
 		return false;
-	to_hex(key, sizeof(key), ret);
+	hex_encode(key, sizeof(key), ret);
 	return true;
 }
 
@@ -85,7 +79,7 @@ char *seal_close(const char *key, const char *plain, const char *secret)
 	if (RAND_bytes(box, NONCE_BYTES) != 1 || !run_cipher(key, plain, box, n, true))
 		return NULL;
 	sealed = mem_alloc0(2 * (HEAD_BYTES + n) + 1);
-	to_hex(box, HEAD_BYTES + n, sealed);
+	hex_encode(box, HEAD_BYTES + n, sealed);
 	return sealed;
 }
 

@@ -56,18 +56,25 @@ def convert(guest: Kept, *arguments: object) -> float:
     return took
 
 
+def take_turns(found: Times, deeds: dict[str, Callable[[], float]]) -> None:
+    """The second of a pair meets a disk that has just been busy, so each goes first in turn."""
+    for name in sorted(deeds, reverse=len(found[min(deeds)]) % 2 == 0):
+        found[name].append(deeds[name]())
+
+
 def restores(guest: Kept, found: Times) -> None:
     [file] = guest.place.glob("*/*/disk0.qcow2")
-    found["restore.qemu_img"].append(convert(guest, "-f", "qcow2", "-O", "raw", file))
-    found["restore.full"].append(timed_cold(guest, lambda: domus(guest.cluster.node("n1"), "backup", "restore", guest.name, "--as", "twin")))
+    order = (guest.cluster.node("n1"), "backup", "restore", guest.name, "--as", "twin")
+    take_turns(found, {"restore.qemu_img": lambda: convert(guest, "-f", "qcow2", "-O", "raw", file),
+                       "restore.full": lambda: timed_cold(guest, lambda: domus(*order))})
     guest.cluster.ask("guest", "delete", "twin", "--disks", "--yes")
 
 
 def backups(guest: Kept, found: Times) -> None:
     """Both read the disk past the host's cache."""
     order = (guest.cluster.node("n1"), "backup", "create", guest.name, "--to", str(guest.place))
-    found["backup.qemu_img"].append(convert(guest, "-U", "-T", "none", "-f", "raw", "-O", "qcow2", guest.cluster.disk(guest.name)))
-    found["backup.full"].append(timed_cold(guest, lambda: domus(*order, timeout=120)))
+    take_turns(found, {"backup.qemu_img": lambda: convert(guest, "-U", "-T", "none", "-f", "raw", "-O", "qcow2", guest.cluster.disk(guest.name)),
+                       "backup.full": lambda: timed_cold(guest, lambda: domus(*order, timeout=120))})
     restores(guest, found)
     guest(f"for i in $(seq 0 9); do dd if=/dev/vda of=/dev/vda bs=1M count={MIB // 1000} seek=$((i * {MIB // 10} + 9)) conv=fsync; done")
     found["backup.second"].append(timed(lambda: domus(*order)))

@@ -2,6 +2,7 @@
  * A backup's files, as qemu-img checks and reads them. */
 #include "kit/kit.h"
 
+#include "backup/file_sums.h"
 #include "backup_writer/nbd_sink.h"
 #include "base/mem.h"
 
@@ -16,6 +17,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#define SUMS   (FILE_SUMS_SHA256 | FILE_SUMS_GMAC)
 #define BLOCK  ((size_t)QCOW2_BLOCK)
 #define BLOCKS 41
 #define SIZE   ((BLOCKS - 1) * BLOCK + 1536)
@@ -26,6 +28,8 @@ struct rig {
 	char file[16], backing[16];
 	struct disk_writer_options options;
 	struct disk_writer *w;
+	struct file_hasher *hasher;
+	uint64_t in_order; /* bytes from the start of the file that were written once, in order */
 	char disk[BLOCKS * BLOCK];
 };
 
@@ -69,6 +73,15 @@ static FILE *open_log(unsigned number, const char *mode)
 	return fopen(name, mode);
 }
 
+static void wrote(void *ctx, uint64_t at, size_t len)
+{
+	struct rig *r = ctx;
+
+	if (at <= r->in_order)
+		r->in_order = at + len;
+	file_hasher_wrote(r->hasher, at, len);
+}
+
 static void begin(struct rig *r, enum disk_source source)
 {
 	struct disk_writer_options *o = &r->options;
@@ -76,7 +89,11 @@ static void begin(struct rig *r, enum disk_source source)
 	snprintf(r->backing, sizeof(r->backing), "%u", r->n - 1);
 	snprintf(r->file, sizeof(r->file), "%u", r->n);
 	o->source = source;
-	o->file.fd = creat(r->file, 0600);
+	o->file.fd = open(r->file, O_RDWR | O_CREAT | O_TRUNC, 0600);
+	o->file.wrote = wrote;
+	o->file.ctx = r;
+	r->hasher = file_hasher_start(o->file.fd, SUMS);
+	r->in_order = 0;
 	o->file.backing = r->n ? r->backing : NULL;
 	o->log = open_log(r->n, "w");
 	o->sums = block_sums_new(howmany(o->file.size, BLOCK));
@@ -91,6 +108,18 @@ static void begin(struct rig *r, enum disk_source source)
 	r->w = disk_writer_new(o);
 }
 
+static void check_file(const struct rig *r)
+{
+	struct file_sums written, read;
+
+	assert_int_equal(file_hasher_finish(r->hasher, &written), 0);
+	assert_int_equal(file_sums_read(AT_FDCWD, r->file, SUMS, &read, NULL), 0);
+	assert_int_equal(written.bytes, read.bytes);
+	assert_string_equal(written.sha256, read.sha256);
+	assert_string_equal(written.gmac, read.gmac);
+	RUN("qemu-img", "check", "-q", r->file);
+}
+
 /* Returns how many blocks were stored. */
 static long finish(struct rig *r, int expected)
 {
@@ -101,9 +130,10 @@ static long finish(struct rig *r, int expected)
 	disk_writer_free(r->w);
 	block_sums_free(r->options.sums);
 	fclose(r->options.log);
-	close(r->options.file.fd);
 	if (expected == 0)
-		RUN("qemu-img", "check", "-q", r->file);
+		check_file(r);
+	file_hasher_freep(&r->hasher);
+	close(r->options.file.fd);
 	r->n += expected == 0;
 	return stored;
 }
@@ -171,6 +201,7 @@ static void test_a_chain_stores_exactly_what_has_changed(void **state)
 		for (size_t i = 0; i < BLOCKS; i++)
 			changes += changed[i] = r->n % 5 != 4 && draw(r, 2) && overwrite(r, i);
 		r->options.file.compress = r->n % 2;
+		r->options.file.least_bytes = draw(r, SIZE / 2);
 		begin(r, (enum disk_source)(r->n % 3));
 		if (r->options.source == DISK_EXTENTS)
 			send_extents(r);
@@ -178,6 +209,27 @@ static void test_a_chain_stores_exactly_what_has_changed(void **state)
 			send_blocks(r, changed);
 		assert_int_equal(finish(r, 0), changes);
 		compare(r);
+	}
+}
+
+static void test_any_guess_gives_a_file_of_the_same_size(void **state)
+{
+	struct rig *r = *state;
+	const size_t stored = 6;
+	struct stat st;
+
+	for (size_t i = 0; i < stored * BLOCK; i++)
+		r->disk[i] = (char)draw(r, 256);
+	for (size_t guess = 0; guess < stored + 5; guess++) {
+		r->n = 0;
+		r->options.file.least_bytes = guess * BLOCK;
+		begin(r, DISK_ALL_BLOCKS);
+		send_blocks(r, NULL);
+		assert_int_equal(finish(r, 0), stored);
+		compare(r);
+		assert_int_equal(stat(r->file, &st), 0);
+		assert_int_equal(st.st_size, (stored + 5) * BLOCK);
+		assert_true(guess > stored || r->in_order > guess * BLOCK);
 	}
 }
 
@@ -278,6 +330,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(test_a_chain_stores_exactly_what_has_changed),
+		TEST(test_any_guess_gives_a_file_of_the_same_size),
 		TEST(test_a_large_disk),
 		TEST(test_wrong_writes_fail_the_backup),
 		TEST(test_a_full_repository_fails_the_backup),

@@ -57,7 +57,7 @@ static bool measure(struct keep *k, json_t *disk)
 	       keep_fail(k, "qemu-img does not tell the size of %s", jsonr_str(disk, "name"));
 }
 
-static bool convert(struct keep *k, const json_t *disk)
+static bool convert(struct keep *k, json_t *disk)
 {
 	_cleanup_(buf_free) struct buf source = { 0 }, secret = { 0 };
 	int socket = server_start(k, disk);

@@ -65,6 +65,8 @@ bool live_look(struct keep *k)
 		json_t *since = json_object();
 
 		json_object_set_new(disk, "since", since);
+		json_object_set(disk, "allocated",
+				json_object_get(jsonr_object(node, "image"), "actual-size"));
 		if (json_object_set(disk, "size",
 				    json_object_get(jsonr_object(node, "image"), "virtual-size")) <
 		    0)
@@ -98,7 +100,7 @@ static bool add_bitmap(struct keep *k, const char *node, const char *name)
 		   "granularity", CLUSTER);
 }
 
-static bool add_file(struct keep *k, const json_t *disk, const char *node)
+static bool add_file(struct keep *k, json_t *disk, const char *node)
 {
 	int socket = server_start(k, disk);
 
@@ -107,7 +109,7 @@ static bool add_file(struct keep *k, const json_t *disk, const char *node)
 		   node, "server", "type", "fd", "str", node);
 }
 
-static bool prepare(struct keep *k, const json_t *disk, json_t *tops)
+static bool prepare(struct keep *k, json_t *disk, json_t *tops)
 {
 	uint64_t slot = jsonr_u64(disk, "slot");
 

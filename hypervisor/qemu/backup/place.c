@@ -148,21 +148,17 @@ static bool sync_folder(const char *path)
 	return fsync(open(path, O_DIRECTORY | O_CLOEXEC)) == 0;
 }
 
-/* Syncs its files, and completes its part of the manifest. */
+/* Syncs its checksums, and completes its part of the manifest. */
 static bool seal_disk(struct keep *k, json_t *disk)
 {
-	static const char *const temporary[] = { "since", "path", "bitmap", "compare" };
-	const unsigned flags = FILE_SUMS_SHA256 | FILE_SUMS_SYNC;
-	struct file_sums file, log;
+	static const char *const temporary[] = { "since", "path", "bitmap", "compare",
+						 "allocated" };
+	struct file_sums log;
 
-	if (file_sums_read(AT_FDCWD, place_file(k, disk, ".qcow2").text, flags | FILE_SUMS_GMAC,
-			   &file, &k->err) < 0 ||
-	    file_sums_read(AT_FDCWD, place_file(k, disk, SHELF_SUMS).text, flags, &log, &k->err) <
-		    0)
+	if (file_sums_read(AT_FDCWD, place_file(k, disk, SHELF_SUMS).text,
+			   FILE_SUMS_SHA256 | FILE_SUMS_SYNC, &log, &k->err) < 0)
 		return false;
-	json_object_update_new(disk, json_pack("{s:I, s:s, s:s, s:s}", "file_bytes",
-					       (json_int_t)file.bytes, "sha256", file.sha256,
-					       "gmac", file.gmac, "sums_sha256", log.sha256));
+	json_object_set_new(disk, "sums_sha256", json_string(log.sha256));
 	for (size_t i = 0; i < ARRAY_SIZE(temporary); i++)
 		json_object_del(disk, temporary[i]);
 	return true;

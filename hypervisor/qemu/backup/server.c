@@ -4,6 +4,7 @@
 #include "worker.h"
 
 #include "backup/backups.h"
+#include "backup/file_sums.h"
 #include "backup_writer/nbd_sink.h"
 
 #include <fcntl.h>
@@ -12,6 +13,7 @@
 #include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 
 static int read_log(const char *path, struct block_sums *sums,
 		    int (*how)(struct block_sums *, FILE *))
@@ -46,26 +48,57 @@ static enum disk_source source_of(const struct keep *k, const json_t *disk)
 	return HAS(disk, "bitmap") ? DISK_CHANGED_BLOCKS : DISK_ALL_BLOCKS;
 }
 
-/* NFS reports a failed write at the close. */
-static int write_files(const struct keep *k, const json_t *disk, struct disk_writer_options *o,
-		       int socket)
+static void wrote(void *hasher, uint64_t at, size_t len)
 {
+	file_hasher_wrote(hasher, at, len);
+}
+
+static int finish_file(struct file_hasher *hasher, json_t *ret)
+{
+	struct file_sums sums;
+	int r = file_hasher_finish(hasher, &sums);
+
+	return r
+		       ?: json_object_update_new(ret, json_pack("{s:I, s:s, s:s}", "file_bytes",
+								(json_int_t)sums.bytes, "sha256",
+								sums.sha256, "gmac", sums.gmac));
+}
+
+/* NFS reports a failed write at the close. @ret gets the file's keys of the manifest. */
+static int write_files(const struct keep *k, const json_t *disk, struct disk_writer_options *o,
+		       int socket, json_t *ret)
+{
+	_cleanup_(file_hasher_freep) struct file_hasher *hasher = NULL;
 	struct disk_writer *w;
 	int r;
 
-	o->file.fd = open(place_file(k, disk, ".qcow2").text,
-			  O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
+	o->file.fd = open(place_file(k, disk, ".qcow2").text, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC,
+			  0600);
 	if (o->file.fd < 0 || !(o->log = fopen(place_file(k, disk, SHELF_SUMS).text, "wxe")))
 		return -errno;
+	hasher = file_hasher_start(o->file.fd, FILE_SUMS_SHA256 | FILE_SUMS_GMAC | FILE_SUMS_SYNC);
+	o->file.ctx = hasher;
 	w = disk_writer_new(o);
 	r = nbd_sink_serve(socket, w, o->file.size) ?: disk_writer_finish(w);
 	disk_writer_free(w);
+	r = r ?: finish_file(hasher, ret);
 	if (r == 0 && (fclose(o->log) || close(o->file.fd) < 0))
 		return -errno;
 	return r;
 }
 
-static int serve(const struct keep *k, const json_t *disk, int socket)
+/* Some of what a file has allocated is zeroes, or metadata. A device tells nothing. */
+static uint64_t guess_data_bytes(const json_t *disk)
+{
+	uint64_t allocated = jsonr_u64(disk, "allocated");
+	struct stat st;
+
+	if (!allocated && stat(jsonr_str(disk, "path"), &st) == 0)
+		allocated = (uint64_t)st.st_blocks * DEV_BSIZE;
+	return HAS(disk, "changes") ? 0 : MIN(allocated, jsonr_u64(disk, "size")) / 8 * 7;
+}
+
+static int serve(const struct keep *k, const json_t *disk, int socket, json_t *ret)
 {
 	struct words backing = keep_words("../%s/%s.qcow2", jsonr_str(k->manifest, "parent"),
 					  jsonr_str(disk, "name"));
@@ -73,28 +106,39 @@ static int serve(const struct keep *k, const json_t *disk, int socket)
 		.file.size = jsonr_u64(disk, "size"),
 		.file.backing = HAS(disk, "changes") ? backing.text : NULL,
 		.file.compress = HAS(k->manifest, "compressed"),
+		.file.least_bytes = guess_data_bytes(disk),
+		.file.wrote = wrote,
 		.source = source_of(k, disk),
 	};
 
 	if (o.file.size > QCOW2_SIZE_MAX)
 		return -EFBIG;
 	o.sums = block_sums_new(howmany(o.file.size, QCOW2_BLOCK));
-	return o.sums ? load_sums(k, disk, &o) ?: write_files(k, disk, &o, socket) : -ENOMEM;
+	return o.sums ? load_sums(k, disk, &o) ?: write_files(k, disk, &o, socket, ret) : -ENOMEM;
 }
 
+/* Its words are why it has failed, or else the file's keys of the manifest. */
 static void run_child(const struct keep *k, const json_t *disk, int socket, int words)
 {
+	json_t *keys = json_object();
 	int r;
 
 	prctl(PR_SET_NAME, "backup-writer");
-	r = serve(k, disk, socket);
+	r = serve(k, disk, socket, keys);
 	if (r < 0)
 		dprintf(words, "cannot write %s to %s: %s", jsonr_str(disk, "name"),
 			jsonr_str(k->order, "place"), strerror(-r));
-	_exit(r < 0);
+	_exit(r < 0 || json_dumpfd(keys, words, 0) < 0);
 }
 
-static bool spawn(struct keep *k, const json_t *disk, struct server *ret)
+static bool take_keys(struct keep *k, const struct server *s)
+{
+	return (lseek(s->words, 0, SEEK_SET) == 0 &&
+		json_object_update_new(s->disk, json_loadfd(s->words, 0, NULL)) == 0) ||
+	       keep_fail(k, "the checksums of %s are lost", jsonr_str(s->disk, "name"));
+}
+
+static bool spawn(struct keep *k, json_t *disk, struct server *ret)
 {
 	int pair[2], words = memfd_create("words", MFD_CLOEXEC);
 	pid_t pid;
@@ -107,12 +151,12 @@ static bool spawn(struct keep *k, const json_t *disk, struct server *ret)
 		run_child(k, disk, pair[1], words);
 	close(pair[1]);
 	if (pid > 0)
-		*ret = (struct server){ pid, pair[0], words };
+		*ret = (struct server){ pid, pair[0], words, disk };
 	return pid > 0;
 }
 
 /* QEMU would stand still until the server greets, which that does once its files are open. */
-int server_start(struct keep *k, const json_t *disk)
+int server_start(struct keep *k, json_t *disk)
 {
 	struct server *s = k->servers;
 
@@ -140,7 +184,7 @@ bool servers_end(struct keep *k, bool good)
 		struct server *s = &k->servers[i];
 
 		if (good)
-			good = keep_reap(k, s->pid, s->words);
+			good = keep_reap(k, s->pid, s->words) && take_keys(k, s);
 		else
 			kill(s->pid, SIGKILL);
 		close(s->socket);

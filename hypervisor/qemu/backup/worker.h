@@ -28,9 +28,10 @@ struct keep {
 	struct qmp_reader reader;
 	uint64_t calls;
 	struct server {
-		pid_t pid;  /* 0: none */
-		int socket; /* QEMU has a copy */
-		int words;  /* why it has failed */
+		pid_t pid;    /* 0: none */
+		int socket;   /* QEMU has a copy */
+		int words;    /* why it has failed, or its result */
+		json_t *disk; /* in the manifest, which keep_apart must not replace meanwhile */
 	} servers[SPEC_VOLUMES_MAX];
 };
 
@@ -85,9 +86,10 @@ bool place_prune(struct keep *k); /* leaves its outcome in the manifest's "prune
 bool place_sweep(struct keep *k);
 
 /* server.c: one NBD server for each disk. */
-int server_start(struct keep *k, const json_t *disk); /* its socket, borrowed; or -1 */
+int server_start(struct keep *k, json_t *disk); /* its socket, borrowed; or -1 */
 void servers_cut(struct keep *k); /* each request of QEMU fails from now on, also one that hangs */
-bool servers_end(struct keep *k, bool good); /* @good: it waits for their files */
+/* @good: it waits until their files are synced, and adds their checksums to the disks. */
+bool servers_end(struct keep *k, bool good);
 
 /* live.c */
 bool live_look(struct keep *k);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The layout is: header, data, L2 tables, L1 table, refcount table, refcount blocks.
+ * The layout is: header, data, L2 tables, L1 table, refcount table, refcount blocks. With a place
+ * for the two top tables promised in the header, the data continues behind them.
  * The format is defined in QEMU's docs/interop/qcow2.txt. A cluster is a block of the file. */
 #include "qcow2_writer.h"
 
@@ -58,6 +59,8 @@ struct qcow2_writer {
 	VEC(uint16_t) refcounts; /* one for each cluster of the file */
 	uint64_t packed_end;     /* of the last compressed block */
 	uint64_t writeback_end;
+	uint64_t promised_at; /* where the written header has the top tables; 0: there is none */
+	uint64_t top_at;      /* their reserved place; 0: there is none yet */
 	ZSTD_CCtx *zstd;
 	char packed[PACKED_MAX];
 };
@@ -101,6 +104,8 @@ static int write_at(const struct qcow2_writer *q, const void *data, size_t len, 
 			return n ? -errno : -EIO;
 		done += (size_t)n;
 	}
+	if (q->options.wrote)
+		q->options.wrote(q->options.ctx, at, len);
 	return 0;
 }
 
@@ -130,10 +135,75 @@ static int store(struct qcow2_writer *q, const void *data, size_t len, uint64_t 
 	return write_at(q, data, len, at) ?: write_back(q);
 }
 
+static size_t l1_clusters(const struct qcow2_writer *q)
+{
+	return howmany(q->n_l2, ENTRIES);
+}
+
+/* Enough for a disk that is stored whole. The last term covers the header and this table. */
+static size_t refcount_table_clusters(const struct qcow2_writer *q)
+{
+	uint64_t most =
+		howmany(q->options.size, QCOW2_BLOCK) + q->n_l2 + l1_clusters(q) + REFCOUNTS;
+
+	return howmany(howmany(most, REFCOUNTS - 1), ENTRIES);
+}
+
+static void reserve_top_tables(struct qcow2_writer *q)
+{
+	q->top_at = file_end(q);
+	for (size_t i = l1_clusters(q) + refcount_table_clusters(q); i > 0; i--)
+		vec_push(&q->refcounts, 1);
+}
+
+static int name_backing(struct header *h, const char *name)
+{
+	if (!name)
+		return 0;
+	h->backing_format = (struct extension){ htobe32(EXTENSION_BACKING_FORMAT),
+						htobe32(strlen("qcow2")), "qcow2" };
+	h->backing_offset = htobe64(offsetof(struct header, backing));
+	h->backing_length = htobe32((uint32_t)strlen(name));
+	return STRCPY(h->backing, name);
+}
+
+static int write_header(const struct qcow2_writer *q, uint64_t top_at)
+{
+	_cleanup_(mem_freep) struct header *h = mem_alloc0(QCOW2_BLOCK);
+
+	*h = (struct header){
+		.magic = { 'Q', 'F', 'I', '\xfb' },
+		.version = htobe32(3),
+		.cluster_bits = htobe32(CLUSTER_BITS),
+		.size = htobe64(q->options.size),
+		.l1_entries = htobe32((uint32_t)q->n_l2),
+		.l1_offset = htobe64(top_at),
+		.refcount_table_offset = htobe64(top_at + l1_clusters(q) * QCOW2_BLOCK),
+		.refcount_table_clusters = htobe32((uint32_t)refcount_table_clusters(q)),
+		.incompatible = htobe64(q->zstd ? FEATURE_COMPRESSION_TYPE : 0),
+		.refcount_order = htobe32(4), /* 16 bits */
+		.length = htobe32(offsetof(struct header, backing_format)),
+		.zstd = q->zstd != NULL,
+	};
+	return name_backing(h, q->options.backing) ?: write_at(q, h, QCOW2_BLOCK, 0);
+}
+
+static int promise_top_tables(struct qcow2_writer *q)
+{
+	if (q->promised_at || q->zstd || q->options.least_bytes < QCOW2_BLOCK)
+		return 0;
+	q->promised_at = (1 + q->options.least_bytes / QCOW2_BLOCK) * QCOW2_BLOCK;
+	return write_header(q, q->promised_at);
+}
+
 static int store_cluster(struct qcow2_writer *q, const void *data, uint64_t *ret_entry)
 {
+	int r = promise_top_tables(q);
+
+	if (file_end(q) == q->promised_at)
+		reserve_top_tables(q);
 	*ret_entry = htobe64(file_end(q) | ENTRY_UNSHARED);
-	return store(q, data, QCOW2_BLOCK, file_end(q));
+	return r ?: store(q, data, QCOW2_BLOCK, file_end(q));
 }
 
 /* Compressed blocks share clusters. One can continue into the next cluster only if that is free. */
@@ -175,64 +245,38 @@ int qcow2_writer_put(struct qcow2_writer *q, uint64_t block, const void *data)
 	return len ? store_packed(q, len, entry) : store_cluster(q, data, entry);
 }
 
-static int write_tables(struct qcow2_writer *q, struct header *h)
+static int write_l2_tables(struct qcow2_writer *q, uint64_t *ret_l1)
 {
-	_cleanup_(mem_freep) uint64_t *l1 = mem_alloc0(q->n_l2 * sizeof(*l1));
 	int r = 0;
 
 	for (size_t i = 0; r == 0 && i < q->n_l2; i++)
 		if (q->l2[i])
-			r = store_cluster(q, q->l2[i], &l1[i]);
-	h->l1_entries = htobe32((uint32_t)q->n_l2);
-	h->l1_offset = htobe64(file_end(q));
-	return r ?: store(q, l1, q->n_l2 * sizeof(*l1), file_end(q));
+			r = store_cluster(q, q->l2[i], &ret_l1[i]);
+	return r;
 }
 
 /* The refcounts cover their own clusters too. */
-static int write_refcounts(struct qcow2_writer *q, struct header *h)
+static int write_refcounts(struct qcow2_writer *q)
 {
-	_cleanup_(mem_freep) uint64_t *table = NULL;
-	_cleanup_(mem_freep) uint16_t *counts = NULL;
-	size_t used = q->refcounts.n, blocks = 1, first;
+	size_t used = q->refcounts.n, blocks = howmany(used, REFCOUNTS - 1);
+	_cleanup_(mem_freep) uint64_t *table = mem_alloc0(blocks * sizeof(*table));
+	_cleanup_(mem_freep) uint16_t *counts = mem_alloc0(blocks * QCOW2_BLOCK);
 
-	while ((first = used + howmany(blocks, ENTRIES)) + blocks > blocks * REFCOUNTS)
-		blocks++;
-	table = mem_alloc0(blocks * sizeof(*table));
-	counts = mem_alloc0(blocks * QCOW2_BLOCK);
 	for (size_t i = 0; i < blocks; i++)
-		table[i] = htobe64((first + i) * QCOW2_BLOCK);
-	for (size_t i = 0; i < first + blocks; i++)
+		table[i] = htobe64((used + i) * QCOW2_BLOCK);
+	for (size_t i = 0; i < used + blocks; i++)
 		counts[i] = htobe16(i < used ? q->refcounts.v[i] : 1);
-	h->refcount_table_offset = htobe64(file_end(q));
-	h->refcount_table_clusters = htobe32((uint32_t)(first - used));
-	return write_at(q, table, blocks * sizeof(*table), file_end(q))
-		       ?: write_at(q, counts, blocks * QCOW2_BLOCK, first * QCOW2_BLOCK);
-}
-
-static int name_backing(struct header *h, const char *name)
-{
-	if (!name)
-		return 0;
-	h->backing_format = (struct extension){ htobe32(EXTENSION_BACKING_FORMAT),
-						htobe32(strlen("qcow2")), "qcow2" };
-	h->backing_offset = htobe64(offsetof(struct header, backing));
-	h->backing_length = htobe32((uint32_t)strlen(name));
-	return STRCPY(h->backing, name);
+	return write_at(q, table, blocks * sizeof(*table), q->top_at + l1_clusters(q) * QCOW2_BLOCK)
+		       ?: write_at(q, counts, blocks * QCOW2_BLOCK, file_end(q));
 }
 
 int qcow2_writer_finish(struct qcow2_writer *q)
 {
-	struct header h = {
-		.magic = { 'Q', 'F', 'I', '\xfb' },
-		.version = htobe32(3),
-		.cluster_bits = htobe32(CLUSTER_BITS),
-		.size = htobe64(q->options.size),
-		.incompatible = htobe64(q->zstd ? FEATURE_COMPRESSION_TYPE : 0),
-		.refcount_order = htobe32(4), /* 16 bits */
-		.length = htobe32(offsetof(struct header, backing_format)),
-		.zstd = q->zstd != NULL,
-	};
-	int r = name_backing(&h, q->options.backing) ?: write_tables(q, &h);
+	_cleanup_(mem_freep) uint64_t *l1 = mem_alloc0(q->n_l2 * sizeof(*l1));
+	int r = write_l2_tables(q, l1);
 
-	return r ?: write_refcounts(q, &h) ?: write_at(q, &h, sizeof(h), 0);
+	if (!q->top_at)
+		reserve_top_tables(q);
+	r = r ?: write_at(q, l1, q->n_l2 * sizeof(*l1), q->top_at) ?: write_refcounts(q);
+	return r || q->top_at == q->promised_at ? r : write_header(q, q->top_at);
 }

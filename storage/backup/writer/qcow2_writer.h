@@ -7,6 +7,7 @@
 #define DOMUS_STORAGE_BACKUP_WRITER_QCOW2_WRITER_H
 
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdint.h>
 
 #define QCOW2_BLOCK    65536u
@@ -17,6 +18,13 @@ struct qcow2_options {
 	uint64_t size;       /* of the disk, in bytes; at most QCOW2_SIZE_MAX */
 	const char *backing; /* a qcow2 file's name of at most 1023 bytes, borrowed; or NULL */
 	bool compress;       /* with zstd, which QEMU reads since 5.1 */
+	/*
+	 * A guess that at least so much data will come; 0: none. If it holds, and without @compress,
+	 * the file is written in order from its first byte up to there. A wrong guess costs no space.
+	 */
+	uint64_t least_bytes;
+	void (*wrote)(void *ctx, uint64_t at, size_t len); /* may be NULL */
+	void *ctx;
 };
 
 struct qcow2_writer;
@@ -26,7 +34,7 @@ void qcow2_writer_free(struct qcow2_writer *q);
 
 /* @data: QCOW2_BLOCK bytes, or NULL for zeroes. */
 int qcow2_writer_put(struct qcow2_writer *q, uint64_t block, const void *data);
-/* Writes the tables and the header. It does not sync. */
+/* Completes the tables and the header. It does not sync. */
 int qcow2_writer_finish(struct qcow2_writer *q);
 
 #endif

@@ -5,3 +5,4 @@ backup_writer.may := base
 backup_writer.pkg := libcrypto libzstd
 backup_writer.adapters := %
 backup_writer.units := disk_writer
+test_disk_writer.may := backup
