@@ -206,7 +206,7 @@ _REPOSITORY_/_GUEST_/_ID_/ holds backup.json and one qcow2 file for each disk. _
 qemu-img convert -O raw REPOSITORY/web1/ID/disk0.qcow2 disk0.raw
 ```
 
-backup.json has two checksums of each qcow2 file: *sha256*, and *gmac* (AES-128-GMAC with a key and a nonce of zeroes). Domus verifies with the faster *gmac* where a backup has it.
+backup.json has two checksums of each qcow2 file: *sha256*, and *gmac* (AES-128-GMAC with a key and a nonce of zeroes). Domus verifies with the faster *gmac* where a backup has it. The optional key *former* lists the guest's earlier names, under which it may have older backups.
 
 Compressed files need QEMU 5.1 or later.
 
