@@ -11,7 +11,7 @@ struct link {
 	int fd;
 	struct ssl_st *tls; /* NULL: plain */
 	const char *key;
-	ssize_t batch; /* bytes that are encrypted, and not all sent yet */
+	ssize_t batch;   /* bytes that are encrypted, and not all sent yet */
 	short waits_for; /* poll's events, added by each call that gives -EAGAIN */
 };
 
