@@ -87,8 +87,17 @@ static bool find(const char *directory, bool in_memory, const struct audit_query
 	return good;
 }
 
+/* On a full disk nothing is stored, so an index that exists hardly grows. */
+static bool may_use_disk(const char *directory)
+{
+	char path[PATH_MAX];
+
+	snprintf(path, sizeof(path), "%s/" AUDIT_INDEX, directory);
+	return !audit_lacks_space(directory) || access(path, F_OK) == 0;
+}
+
 bool audit_find(const char *directory, const struct audit_query *q, struct buf *out)
 {
-	return (!audit_lacks_space(directory) && find(directory, false, q, out)) ||
+	return (may_use_disk(directory) && find(directory, false, q, out)) ||
 	       find(directory, true, q, out);
 }
