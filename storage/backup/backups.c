@@ -73,6 +73,12 @@ static json_t *read_manifest(int shelf, const char *id, char text[static MANIFES
 	return json_incref(m);
 }
 
+const char *shelf_manifest_name(int shelf, const char *id)
+{
+	return faccessat(shelf, path_in(id, SHELF_DELETED).text, F_OK, 0) == 0 ? SHELF_DELETED
+									       : SHELF_MANIFEST;
+}
+
 json_t *shelf_list(int shelf)
 {
 	_cleanup_(mem_freep) char *text = mem_alloc0(MANIFEST_MAX);

@@ -20,6 +20,8 @@
  * One that stays only as the base of others has deleted: true.
  */
 json_t *shelf_list(int shelf);
+/* SHELF_MANIFEST or SHELF_DELETED: the file that describes the backup @id. */
+const char *shelf_manifest_name(int shelf, const char *id);
 /* Whether a manifest on the shelf @name of the directory @root holds @word. It parses none. */
 bool shelf_mentions(int root, const char *name, const char *word);
 /* The first object of @list whose @key is @value, borrowed; or NULL. */

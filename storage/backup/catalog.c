@@ -52,11 +52,14 @@ void catalog_sort(json_t *list)
 
 static void note_problem(int shelf, const json_t *list, json_t *backup)
 {
-	struct err err = { .text = SHELF_MANIFEST " is damaged, not UTF-8, or of a later version" };
+	struct err err = { 0 };
 	bool sound = !json_is_true(json_object_get(backup, "damaged"));
 	const json_t *disk;
 	size_t i;
 
+	if (!sound)
+		err_set(&err, -EIO, "%s is damaged, not UTF-8, or of a later version",
+			shelf_manifest_name(shelf, jsonr_str(backup, "id")));
 	json_array_foreach(json_object_get(backup, "disks"), i, disk)
 		sound = sound &&
 			shelf_check(shelf, list, backup, jsonr_str(disk, "name"), false, &err) == 0;

@@ -3,8 +3,11 @@
 #include "kit/kit.h"
 
 #include "backup/backups.h"
+#include "backup/catalog.h"
+#include "base/jsonr.h"
 
 #include <fcntl.h>
+#include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -40,6 +43,26 @@ static void test_only_the_first_manifest_is_sound(void **state)
 	kit_rmdir(dir);
 }
 
+static void test_a_damaged_manifest_is_named(void **state)
+{
+	static const char *const paths[] = { "web1/" ID "/" SHELF_MANIFEST,
+					     "web1/" ID "/" SHELF_DELETED };
+	char *dir = kit_mkdir();
+
+	(void)state;
+	assert_int_equal(chdir(dir) ?: mkdir("web1", 0700) ?: mkdir("web1/" ID, 0700), 0);
+	for (size_t i = 0; i < sizeof(paths) / sizeof(*paths); i++) {
+		json_auto_t *list = NULL;
+
+		kit_write(paths[i], "{");
+		list = catalog_read(AT_FDCWD, "web1", NULL);
+		assert_non_null(strstr(jsonr_str(json_array_get(list, 0), "problem"),
+				       strrchr(paths[i], '/') + 1));
+		assert_int_equal(unlink(paths[i]), 0);
+	}
+	kit_rmdir(dir);
+}
+
 /* The checksums of "abc" are those of sha256sum and `openssl mac`. */
 static void test_either_checksum_finds_damage(void **state)
 {
@@ -69,6 +92,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_only_the_first_manifest_is_sound),
+		cmocka_unit_test(test_a_damaged_manifest_is_named),
 		cmocka_unit_test(test_either_checksum_finds_damage),
 	};
 
