@@ -31,8 +31,8 @@ import labboard
 import labempty
 import labstate
 import labtext
-from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, end_process, is_alive, is_stopped, is_zombie, name_of,
-                     parent, processes_in, read_life, send_signal, stat_fields, wait_for)
+from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, end_process, is_alive, is_fork, is_stopped, is_zombie,
+                     name_of, parent, processes_in, read_life, send_signal, stat_fields, wait_for)
 
 SOURCE = Path(__file__).resolve().parent
 SWITCH = "switch"
@@ -193,10 +193,10 @@ class Node(Place):
         self.power_off()
 
     def daemon_pid(self, daemon: str) -> int:
-        """The pid of the node's corosync or agent, 0 when it does not run. Their children do not count."""
+        """The pid of the node's corosync or agent, 0 when it does not run. Their children do not count, even as orphans."""
         life = self.life
         pids = [pid for pid in processes_in(life)
-                if name_of(pid) == DAEMONS[daemon] and parent(pid) == life.pid and not is_zombie(pid)]
+                if not is_fork(pid) and name_of(pid) == DAEMONS[daemon] and parent(pid) == life.pid and not is_zombie(pid)]
         return pids[0] if pids else 0
 
     def daemon_command(self, daemon: str) -> list[str]:

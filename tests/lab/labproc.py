@@ -11,6 +11,8 @@ import time
 from pathlib import Path
 from typing import Callable, NamedTuple
 
+PF_FORKNOEXEC = 0x40    # in the flags of /proc/PID/stat
+
 
 class LabError(Exception):
     """What could not be done, in one sentence for a person."""
@@ -48,6 +50,12 @@ def is_zombie(pid: int) -> bool:
     """True for what has ended and only waits to be asked for its status."""
     fields = stat_fields(pid)
     return not fields or fields[0] == "Z"
+
+
+def is_fork(pid: int) -> bool:
+    """True for a child that has not started its own program yet, and so has its parent's name."""
+    fields = stat_fields(pid)
+    return bool(fields) and bool(int(fields[6]) & PF_FORKNOEXEC)
 
 
 def is_stopped(pid: int) -> bool:
