@@ -25,6 +25,13 @@ int64_t audit_time_of(const json_t *record)
 	return json_integer_value(json_object_get(record, "time_us"));
 }
 
+const char *audit_new_name(const json_t *record)
+{
+	return strcmp(jsonr_str(record, "method"), "guest.rename") != 0
+		       ? ""
+		       : jsonr_str(json_object_get(record, "params"), "to");
+}
+
 json_t *audit_parse(const char *line, size_t len)
 {
 	json_t *record = len <= AUDIT_RECORD_BYTES ? json_loadb(line, len, 0, NULL) : NULL;

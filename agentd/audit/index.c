@@ -115,6 +115,7 @@ static void add_record(struct index *x, sqlite3_stmt *insert, const json_t *reco
 		{ TERM_ALL, "*" },
 		{ TERM_NAME, jsonr_str(params, "name") },
 		{ TERM_NAME, jsonr_str(params, "guest") },
+		{ TERM_NAME, audit_new_name(record) },
 		{ TERM_USER, jsonr_str(record, "user") },
 		{ TERM_USER, jsonr_str(record, "account") },
 		{ TERM_USER, jsonr_str(record, "sudo_user") },

@@ -22,6 +22,8 @@ void audit_listing_free(struct audit_listing *l);
 json_t *audit_parse(const char *line, size_t len);
 /* In microseconds since 1970; 0 for NULL. */
 int64_t audit_time_of(const json_t *record);
+/* The name that a rename gives a guest, borrowed; "" for any other record. */
+const char *audit_new_name(const json_t *record);
 
 /* Whether less than AUDIT_RESERVE_BYTES are free there. Blocks. */
 bool audit_lacks_space(const char *directory);

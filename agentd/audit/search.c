@@ -35,7 +35,8 @@ static bool is_wanted(const struct audit_query *q, const json_t *record)
 	return is_in_time(q, audit_time_of(record)) &&
 	       (has(record, "user", q->user) || has(record, "account", q->user) ||
 		has(record, "sudo_user", q->user)) &&
-	       (has(params, "name", q->name) || has(params, "guest", q->name)) &&
+	       (has(params, "name", q->name) || has(params, "guest", q->name) ||
+		!strcmp(audit_new_name(record), q->name)) &&
 	       has(record, "node", q->node) && !(q->refused && has(record, "outcome", "ok"));
 }
 

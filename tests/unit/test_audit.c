@@ -81,6 +81,22 @@ static void test_parameters_cannot_hide_a_record(void **state)
 		1);
 }
 
+static void test_a_rename_is_found_by_both_names(void **state)
+{
+	_cleanup_(temp_close) struct temp t = { 0 };
+
+	(void)state;
+	assert_int_equal(temp_open(&t, "/var/tmp", "domus-test"), 0);
+	audit_store(t.path,
+		    "{\"method\":\"guest.rename\",\"params\":{\"name\":\"a\",\"to\":\"b\"},\"time_"
+		    "us\":1}\n"
+		    "{\"method\":\"guest.migrate\",\"params\":{\"name\":\"c\",\"to\":\"b\"},\"time_"
+		    "us\":2}\n",
+		    NULL);
+	assert_int_equal(count(&t, (struct audit_query){ .name = "a" }), 1);
+	assert_int_equal(count(&t, (struct audit_query){ .name = "b" }), 1);
+}
+
 static void test_damage_and_floods_cost_nothing_else(void **state)
 {
 	_cleanup_(temp_close) struct temp t = { 0 };
@@ -211,6 +227,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_pages_and_filters),
 		cmocka_unit_test(test_parameters_cannot_hide_a_record),
+		cmocka_unit_test(test_a_rename_is_found_by_both_names),
 		cmocka_unit_test(test_damage_and_floods_cost_nothing_else),
 		cmocka_unit_test(test_the_index_follows_the_files),
 		cmocka_unit_test(test_a_damaged_index_is_rebuilt),

@@ -105,7 +105,7 @@ domus audit --guest web1 --user anna
 domus audit --refused --since 7d
 ```
 
-It has each request that changes something or opens a console, each refusal for lack of rights, and each login of a user or token. What the cluster does by itself is in *domus events*.
+It has each request that changes something, opens a console or reads the users or this log, each refusal for lack of rights, and each login of a user or token. What the cluster does by itself is in *domus events*.
 The outcome is *ok* if the request was accepted, *unknown* if the caller left first, or else a code of *domus-api*(7).
 
 The credential is *root*, *group* (the Unix group domus), *unix*, *token* with its name, or *session*. A login to the web has *password*, *link* or *token*, and a bad console ticket has *none*. For root the record has *SUDO_USER*. FROM is the client's address in *SSH_CONNECTION*. The caller's environment supplies both, so they are its own word.
@@ -114,7 +114,8 @@ A record has names, numbers and paths, but no definition, URL, fence parameter, 
 The same login, refusal, screenshot or keyboard input is recorded once in ten minutes, except for logins to the web. A node records up to 120 refusals a minute, and counts the rest.
 
 Each node keeps its own records, and copies of those that it has heard from the others, in _/var/lib/domus/audit_ for 90 days. They also go to its journal, after "audit:".
-The files take up to 16 MiB for each user and day, and stop when less than 128 MiB is free; *status* then shows an alarm. Root on a node can change that node's files.
+The files take up to 16 MiB for each user and day, and stop when less than 128 MiB is free; *status* then shows an alarm. Root on a node can change that node's files, and a damaged line is skipped without notice.
+To check a node's records, compare *audit --node* there with the same command on another node, which adds its copies.
 _index.db_ beside them speeds up searches. It is rebuilt if it is damaged or deleted.
 While its disk hangs, a node holds 4 MiB of records. It drops further ones, with an alarm, and logs their number.
 An agent that is killed loses its last two seconds of records from its own files; its journal and the other nodes get them at once.
