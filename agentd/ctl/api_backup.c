@@ -73,9 +73,14 @@ void api_backup_cancel(void *ctx, struct call *call)
 		api_order(ctx, call, &c);
 }
 
+static bool has_only_former_names(const struct backups *b)
+{
+	return b->former.n && !b->place[0] && !b->to[0] && !b->turns.n && !b->failed[0];
+}
+
 void api_backups_json(struct jsonw *j, const struct guest *g)
 {
-	if (!g->backups)
+	if (!g->backups || has_only_former_names(g->backups))
 		return;
 	jsonw_key(j, "backups");
 	record_json(&backups_record, g->backups, j);

@@ -262,12 +262,14 @@ int apply_report_backup(struct model *m, const struct command *c, struct err *re
 	return 0;
 }
 
+/* Also without a backup in this ledger: a restored guest has older ones. */
 void backup_note_rename(const struct model *m, struct guest *g, const char *old_name)
 {
-	struct backups *b = g->backups;
+	struct backups *b;
 
-	if (m->level < 9 || !b)
+	if (m->level < 9)
 		return;
+	b = g->backups = g->backups ?: mem_new(struct backups);
 	for (size_t i = b->former.n; i-- > 0;)
 		if (!strcmp(b->former.v[i].name, old_name) || !strcmp(b->former.v[i].name, g->name))
 			vec_remove(&b->former, i);

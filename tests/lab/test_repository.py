@@ -72,9 +72,15 @@ def test_an_id_finds_a_backup_under_a_forgotten_name(cluster, nas):
     cluster.ask("backup", "restore", "married", old)
     assert Disks(cluster).read("maiden") == "maiden 1"
     cluster.ask("guest", "delete", "married", "--disks", "--yes")
-    cluster.ask("backup", "restore", "maiden")
+    assert cluster.ask("backup", "restore", "married", old, "--dry-run")["id"] == old
+    assert f"under the name married; the newest is {new}" in say(cluster, "backup", "restore", "maiden").stderr
+    assert f"restore maiden {new}" in refusal(lambda: cluster.ask("backup", "restore", "married")).text
     cluster.ask("backup", "restore", "maiden", new)
     assert Disks(cluster).read("maiden") == "later"
+    cluster.ask("guest", "rename", "maiden", "again")
+    assert "backups" not in cluster.guest("again")
+    cluster.ask("backup", "create", "again", "--to", "nas")
+    assert old in ids(cluster, "again")
     make(cluster, "unrelated")
     assert "has no backup" in refusal(lambda: cluster.ask("backup", "delete", "unrelated", old)).text
 

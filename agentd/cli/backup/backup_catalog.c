@@ -243,7 +243,17 @@ static json_t *newest(const json_t *list)
 	return json_array_get(list, 0);
 }
 
-/* A guest that was restored under an old name has no trace of the names that it had later. */
+static bool is_of_named_guest(const struct cli *cli, const struct backup_view *view,
+			      const json_t *backup)
+{
+	const char *uuid = catalog_uuid(newest(view->list));
+
+	if (view->guest)
+		return !strcmp(cli_str(backup, "owner"), cli->args[0]);
+	return *uuid && !strcmp(catalog_uuid(backup), uuid);
+}
+
+/* Nobody knows all names of a guest that is deleted, or was restored under an old one. */
 static void add_from_all_directories(struct cli *cli, struct backup_view *view)
 {
 	_cleanup_(backup_view_clear) struct backup_view all = { 0 };
@@ -252,7 +262,7 @@ static void add_from_all_directories(struct cli *cli, struct backup_view *view)
 
 	backup_gather(cli, NULL, cli->options[OPT_IN], &all);
 	json_array_foreach(all.list, i, backup)
-		if (!strcmp(cli_str(backup, "owner"), cli->args[0]) &&
+		if (is_of_named_guest(cli, view, backup) &&
 		    !cli_member(view->list, "id", cli_str(backup, "id")))
 			json_array_append(view->list, backup);
 	catalog_sort(view->list);
@@ -265,7 +275,7 @@ int backup_choose(struct cli *cli, const char *id, struct backup_view *view)
 
 	if (ret)
 		return ret;
-	if (is_named && view->guest && !cli_member(view->list, "id", id))
+	if (is_named && !cli_member(view->list, "id", id))
 		add_from_all_directories(cli, view);
 	view->chosen = is_named ? cli_member(view->list, "id", id) : newest(view->list);
 	if (!view->chosen)

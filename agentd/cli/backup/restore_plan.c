@@ -96,6 +96,30 @@ static void name_others(const struct restore *r)
 	}
 }
 
+/* A deleted guest may have been renamed after the chosen backup. */
+static void name_later(const struct restore *r)
+{
+	_cleanup_(backup_view_clear) struct backup_view all = {
+		.list = json_array(),
+		.repositories = json_incref(r->view.repositories),
+		.direct = r->view.direct,
+	};
+	const json_t *chosen = r->view.chosen, *other, *newest = chosen;
+	size_t i;
+
+	if (backup_id_given(r->cli) || *cli_str(chosen, "owner"))
+		return;
+	backup_add_place(r->cli, NULL, cli_str(chosen, "place"), &all, NULL);
+	json_array_foreach(all.list, i, other)
+		if (!strcmp(catalog_uuid(other), catalog_uuid(chosen)) &&
+		    strcmp(id_of(other), id_of(newest)) > 0)
+			newest = other;
+	if (newest != chosen)
+		cli_error(r->cli, 0,
+			  "this guest has newer backups under the name %s; the newest is %s",
+			  cli_str(newest, "directory"), id_of(newest));
+}
+
 static int check_owner(const struct restore *r)
 {
 	const char *owner = cli_str(r->view.chosen, "owner");
@@ -111,7 +135,7 @@ static int check_owner(const struct restore *r)
 		return cli_error(cli, EXIT_REFUSED,
 				 "backup restore: that guest is called %s now; run `domus backup "
 				 "restore %s %s`, or restore beside it with --as",
-				 owner, owner, backup_id_given(cli) ?: "latest");
+				 owner, owner, id_of(r->view.chosen));
 	if (old && strcmp(cli_str(old, "uuid"), catalog_uuid(r->view.chosen)) != 0)
 		return cli_error(
 			cli, EXIT_REFUSED,
@@ -378,6 +402,7 @@ int restore_plan(struct restore *r)
 	if (ret || only_volume)
 		return ret ?: plan_disks(r, restored);
 	name_others(r);
+	name_later(r);
 	cli_try(r->cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", r->name), &r->old);
 	ret = check_owner(r) ?: check_state(r);
 	if (ret)
