@@ -347,12 +347,29 @@ int storage_watch(struct storage *s, const char *pool_name, storage_watch_fn *do
 	return storage_refused(c, pool->backend->watch(pool->ctx, watched, c, ret_err));
 }
 
+static void unmarked(void *arg, const struct err *err, const struct storage_mark *marks, size_t n)
+{
+	(void)err;
+	(void)marks;
+	(void)n;
+	call_drop(arg);
+}
+
+static void unmark(struct storage *s, struct pool *pool, const char *identity)
+{
+	struct call *c = storage_call_new(s, pool, CALL_IDENTIFY, NULL);
+
+	storage_refused(c, pool->backend->identify(pool->ctx, NULL, identity, unmarked, c, NULL));
+}
+
 static void identified(void *arg, const struct err *err, const struct storage_mark *marks, size_t n)
 {
 	struct call *c = arg;
 	storage_marks_fn *done = c->fn.marks;
 	void *done_arg = c->arg;
 
+	if (c->unmark[0])
+		unmark(c->storage, c->pool, c->unmark);
 	call_drop(c);
 	done(done_arg, err, marks, n);
 }
@@ -373,23 +390,16 @@ int storage_identify(struct storage *s, const char *pool_name, const char *ours,
 	return storage_refused(c, pool->backend->identify(pool->ctx, ours, instead, identified, c, ret_err));
 }
 
-static void unmarked(void *arg, const struct err *err, const struct storage_mark *marks, size_t n)
-{
-	(void)err;
-	(void)marks;
-	(void)n;
-	call_drop(arg);
-}
-
 void storage_unmark(struct storage *s, const char *pool_name, const char *identity)
 {
 	struct pool *pool = storage_find_pool(s, pool_name, NULL);
-	struct call *c;
 
 	if (!pool || !pool->backend->identify)
 		return;
-	c = storage_call_new(s, pool, CALL_IDENTIFY, NULL);
-	storage_refused(c, pool->backend->identify(pool->ctx, NULL, identity, unmarked, c, NULL));
+	for (size_t i = 0; i < s->calls.n; i++)
+		if (s->calls.v[i]->pool == pool && s->calls.v[i]->kind == CALL_IDENTIFY)
+			STRCPY(s->calls.v[i]->unmark, identity);
+	unmark(s, pool, identity);
 }
 
 static void looked(void *arg, const struct err *err, const struct volume_info *volumes, size_t n)

@@ -282,7 +282,8 @@ int storage_watch(struct storage *s, const char *pool, storage_watch_fn *done, v
 #define STORAGE_IF_USED "?"
 int storage_identify(struct storage *s, const char *pool, const char *ours, const char *instead, storage_marks_fn *done, void *arg,
 		     struct err *ret_err);
-/* Takes the mark @identity away from the folder of a pool that is about to be forgotten. Nobody waits for that. */
+/* Takes the mark @identity away from the folder of a pool that is about to be forgotten, and again after a running
+ * storage_identify, which may still write it. Nobody waits for that. */
 void storage_unmark(struct storage *s, const char *pool, const char *identity);
 int storage_list(struct storage *s, const char *pool, storage_list_fn *done, void *arg,
 		 struct err *ret_err);

@@ -44,6 +44,7 @@ struct call {
 	struct ticket ticket; /* of map and unmap */
 	bool joined;          /* waits for the same answer as volume->call */
 	bool followed; /* another call has joined this one */
+	char unmark[STORAGE_IDENTITY_MAX]; /* of identify: the mark to remove after it, or "" */
 	struct env_timer *soon;
 	struct err result;
 	char *path;

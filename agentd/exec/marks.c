@@ -27,6 +27,7 @@ struct marking {
 	uint32_t site;
 	uint64_t tried;                     /* the revision that was asked about last */
 	struct mono next;                   /* the same one not before */
+	char ours[STORAGE_IDENTITY_MAX];    /* the mark that the last look may write */
 	char instead[STORAGE_IDENTITY_MAX]; /* what is left there, and may be replaced */
 	char told[STORAGE_IDENTITY_MAX];    /* what was found there and complained about */
 };
@@ -155,13 +156,12 @@ static const char *instead_of(const struct marking *m, const struct pool *p)
 static void begin(struct marking *m, const struct pool *p)
 {
 	const struct exec *x = m->x;
-	char ours[STORAGE_IDENTITY_MAX];
 	struct id cluster;
 	int r;
 
 	if (!x->conf.events->cluster(x->conf.ctx, &cluster))
 		return;
-	place_identity(&cluster, p, ours);
+	place_identity(&cluster, p, m->ours);
 	if (m->tried != p->revision) {
 		m->told[0] = '\0';
 		m->bare = false;
@@ -169,7 +169,7 @@ static void begin(struct marking *m, const struct pool *p)
 	m->tried = p->revision;
 	m->unreported = false;
 	m->next = mono_add(env_now(&x->conf.env), AGAIN_US);
-	r = storage_identify(x->conf.storage, p->name, ours, instead_of(m, p), marked, m, NULL);
+	r = storage_identify(x->conf.storage, p->name, m->ours, instead_of(m, p), marked, m, NULL);
 	m->busy = r == 0;
 	if (r != -ENOTSUP)
 		return;
@@ -194,8 +194,8 @@ void marks_forget_pool(struct exec *x, const char *pool)
 {
 	const struct marking *m = map_get(x->markings, pool);
 
-	if (m && m->identity[0])
-		storage_unmark(x->conf.storage, pool, m->identity);
+	if (m && m->ours[0])
+		storage_unmark(x->conf.storage, pool, m->ours);
 }
 
 bool marks_are_awaited(struct exec *x, const char *pool)

@@ -178,6 +178,28 @@ static void test_goes_with_its_pool(void **state)
 	free(folder);
 }
 
+static bool is_gone(void *path)
+{
+	return access(path, F_OK) < 0;
+}
+
+/* The same if the pool is deleted while its mark is still being written. */
+static void test_goes_while_it_is_written(void **state)
+{
+	struct fixture *f = *state;
+	_cleanup_(mem_freep) char *mark = kit_path(f->dir, "a/.domus-pool");
+	struct pool_conf conf = folder(f, "a");
+	struct marks m = { 0 };
+	int r;
+
+	assert_int_equal(storage_pool(f->storage, &conf, NULL), 0);
+	r = storage_identify(f->storage, "p", OURS, NULL, on_marks, &m, &m.r.err);
+	storage_unmark(f->storage, "p", OURS);
+	storage_pool_forget(f->storage, "p");
+	answer(f->loop, r, &m.r);
+	kit_loop_until(f->loop, is_gone, mark, ANSWER_LIMIT_S, "the end of the mark");
+}
+
 /* Agents of several nodes open the same folder at the same moment: all hear of the same mark. */
 static void test_at_the_same_moment(void **state)
 {
@@ -280,6 +302,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_first_stays, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_goes_with_its_pool, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_goes_while_it_is_written, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_at_the_same_moment, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_bare, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_around, setup, teardown),
