@@ -1,24 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0
  * Child processes by fork, exec and pidfd, watched by the loop. */
 #include "child.h"
+#include "child_start.h"
 #include "buf.h"
 #include "loop.h"
 #include "mem.h"
-#include "resident.h"
 #include "program.h"
 #include "vec.h"
 
 #include <fcntl.h>
 #include <libgen.h>
-#include <linux/sched.h>
-#include <linux/seccomp.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/pidfd.h>
-#include <sys/prctl.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -58,6 +55,7 @@ struct child_runner {
 	struct env env;
 	VEC(struct child *) children;
 	int writers;		/* their cgroup, or -1 */
+	char *heap;		/* where it ended at the runner's creation */
 };
 
 static void close_fd(int *fd)
@@ -170,60 +168,6 @@ static void child_ended(void *ctx, int fd, uint32_t revents)
 	child_free(c);
 }
 
-/* What the forked child needs: made before, since it may only call what is safe after a fork. */
-struct plan {
-	const char *const *argv;
-	char *env[3];
-	int *fds;		/* what becomes 0, 1, 2, 3 ... */
-	int n_fds;
-	int cgroup;		/* -1: ours */
-	const struct sock_fprog *filter;
-};
-
-static void default_signals(void)
-{
-	struct sigaction action = { .sa_handler = SIG_DFL };
-	sigset_t none;
-
-	for (int signo = 1; signo < NSIG; signo++)
-		sigaction(signo, &action, NULL);
-	sigemptyset(&none);
-	sigprocmask(SIG_SETMASK, &none, NULL);
-}
-
-/* First all out of the way (a descriptor may stand where another must go), then into place. */
-static int place_fds(const struct plan *p)
-{
-	for (int i = 0; i < p->n_fds; i++) {
-		p->fds[i] = fcntl(p->fds[i], F_DUPFD, p->n_fds);
-		if (p->fds[i] < 0)
-			return -1;
-	}
-	for (int i = 0; i < p->n_fds; i++)
-		if (dup2(p->fds[i], i) < 0)
-			return -1;
-	return close_range((unsigned int)p->n_fds, ~0U, 0);
-}
-
-static int confine(const struct sock_fprog *filter)
-{
-	return filter ? prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, filter) : 0;
-}
-
-__attribute__((noreturn)) static void run_child(const struct plan *p)
-{
-	static const char text[] = "cannot run the program\n";
-
-	setsid();
-	resident_expose();
-	default_signals();
-	if (place_fds(p) == 0 && chdir("/") == 0 && confine(p->filter) == 0)
-		execve(p->argv[0], (char *const *)p->argv, p->env);
-	if (write(STDERR_FILENO, text, sizeof(text) - 1) < 0)
-		_exit(126);
-	_exit(127);
-}
-
 /* Its standard input as a file in memory: nothing has to be written while it runs. */
 static int open_input(const char *input)
 {
@@ -253,20 +197,9 @@ static int output_open(struct output *o, int *ret_theirs)
 	return fcntl(o->fd, F_SETFL, O_NONBLOCK);
 }
 
-/* A child that is born in a frozen cgroup runs no instruction, and its parent does not wait for it (rule G5). */
-static pid_t fork_into(int cgroup)
+static int start(struct child *c, const struct child_plan *p)
 {
-	struct clone_args args = { .flags = CLONE_INTO_CGROUP, .exit_signal = SIGCHLD, .cgroup = (unsigned int)cgroup };
-
-	return cgroup < 0 ? fork() : (pid_t)syscall(SYS_clone3, &args, sizeof(args));
-}
-
-/* By fork, not by posix_spawn: that would hold up the loop until the program has been read from its disk. */
-static int start(struct child *c, struct plan *p)
-{
-	c->pid = fork_into(p->cgroup);
-	if (c->pid == 0)
-		run_child(p);
+	c->pid = child_start(p, c->runner->heap);
 	if (c->pid < 0)
 		return -1;
 	c->pidfd = pidfd_open(c->pid, 0);
@@ -292,17 +225,17 @@ static int launch(struct child *c, const struct child_spec *spec)
 	const char *path = getenv("PATH");
 	_cleanup_(buf_free) struct buf path_entry = {0};
 	VEC(int) fds = {0};
-	struct plan p = { .argv = spec->argv, .filter = spec->filter, .cgroup = spec->writes ? c->runner->writers : -1 };
+	const char *env[] = { NULL, "LANG=C", NULL };
+	struct child_plan p = { .argv = spec->argv, .env = env, .filter = spec->filter, .cgroup = spec->writes ? c->runner->writers : -1 };
 	int failed = 0;
 
 	buf_str(&path_entry, "PATH=");
 	buf_str(&path_entry, path ? path : DEFAULT_PATH);
-	p.env[0] = path_entry.data;
-	p.env[1] = (char[]){ "LANG=C" };
+	env[0] = path_entry.data;
 	for (size_t i = 0; i < 3 + spec->n_fds; i++)
 		vec_push(&fds, i < 3 ? -1 : spec->fds[i - 3]);
 	p.fds = fds.v;
-	p.n_fds = (int)fds.n;
+	p.n_fds = fds.n;
 	if (open_std(c, spec, fds.v) < 0 || start(c, &p) < 0)
 		failed = errno;
 	for (size_t i = 0; i < 3; i++)
@@ -380,6 +313,7 @@ struct child_runner *child_runner_new(struct loop *l)
 
 	r->loop = l;
 	r->writers = -1;
+	r->heap = sbrk(0);
 	r->env = loop_env(l);
 	return r;
 }

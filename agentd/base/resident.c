@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
+#include <sys/syscall.h>
 #include <unistd.h>
 
 #define SCORE       "/proc/self/oom_score_adj"
@@ -65,29 +66,31 @@ bool resident_lock(void)
 	return true;
 }
 
-static bool set_score(const char *score)
+/* By raw system calls, for a child without a heap: see child_start.c. */
+static bool set_score(const char *score, size_t len)
 {
-	int fd = open(SCORE, O_WRONLY | O_CLOEXEC);
-	bool good = fd >= 0 && write(fd, score, strlen(score)) > 0;
+	long fd = syscall(SYS_openat, AT_FDCWD, SCORE, O_WRONLY | O_CLOEXEC);
+	bool good = fd >= 0 && syscall(SYS_write, fd, score, len) > 0;
 
 	if (fd >= 0)
-		close(fd);
+		syscall(SYS_close, fd);
 	return good;
 }
 
 bool resident_protect(void)
 {
-	return set_score(SPARED);
+	return set_score(SPARED, strlen(SPARED));
 }
 
+/* The lowest score is the only one of its length, with its newline. */
 void resident_expose(void)
 {
-	int fd = open(SCORE, O_RDONLY | O_CLOEXEC);
-	char score[sizeof(SPARED)] = "";
+	long fd = syscall(SYS_openat, AT_FDCWD, SCORE, O_RDONLY | O_CLOEXEC);
+	char score[sizeof(SPARED)];
 
 	if (fd < 0)
 		return;
-	if (read(fd, score, sizeof(score) - 1) > 0 && strcmp(score, SPARED) == 0)
-		set_score("0");
-	close(fd);
+	if (syscall(SYS_read, fd, score, sizeof(score)) == (long)sizeof(score))
+		set_score("0", 1);
+	syscall(SYS_close, fd);
 }

@@ -12,7 +12,7 @@
 bool resident_lock(void);
 /* The OOM killer spares this process and, unless they call resident_expose, its children. */
 bool resident_protect(void);
-/* Takes that back, if this process has it. Safe between fork and exec. */
+/* Takes that back, if this process has it. Safe between fork and exec, also without a heap. */
 void resident_expose(void);
 
 #endif

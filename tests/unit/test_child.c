@@ -12,6 +12,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -384,6 +385,38 @@ static void test_not_a_program(void **state)
 	kit_rmdir(TAKE_PTR(dir));
 }
 
+static long page_faults(void)
+{
+	struct rusage usage;
+
+	assert_int_equal(getrusage(RUSAGE_SELF, &usage), 0);
+	return usage.ru_minflt;
+}
+
+/* Each page that a fork has shared faults at the next write. Other forks still get the heap. */
+static void test_heap_is_not_copied(void **state)
+{
+	const size_t pages = 400, size = pages * (size_t)getpagesize();
+	char *heap = sbrk((intptr_t)size), *script = heap + size / 2;
+	_cleanup_(told_free) struct told t = {0};
+	long before;
+	int status;
+	pid_t pid;
+
+	memset(heap, 0, size);
+	strcpy(script, "echo from the heap");
+	run_shell(*state, script, &t);
+	assert_string_equal(t.out, "from the heap\n");
+	before = page_faults();
+	memset(heap, 7, size);
+	assert_in_range(page_faults() - before, 0, pages / 2);
+	pid = fork();
+	if (pid == 0)
+		_exit(*script);
+	assert_int_equal(waitpid(pid, &status, 0), pid);
+	assert_int_equal(status, W_EXITCODE(7, 0));
+}
+
 #define CHILD_TEST(f) cmocka_unit_test_setup_teardown(f, set_up, tear_down)
 
 int main(void)
@@ -404,6 +437,7 @@ int main(void)
 		CHILD_TEST(test_many),
 		CHILD_TEST(test_refused),
 		CHILD_TEST(test_not_a_program),
+		CHILD_TEST(test_heap_is_not_copied),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
