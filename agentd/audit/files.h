@@ -31,7 +31,8 @@ struct audit_query {
 
 /*
  * Appends {records, more}: the newest matches, newest first, within AUDIT_PAGE_BYTES. It reads all
- * files if their index is damaged or has no room. False: memory ran out, and nothing was appended.
+ * files if their index fails, or is missing on a full disk. False: memory ran out, and nothing was
+ * appended.
  */
 bool audit_find(const char *directory, const struct audit_query *q, struct buf *out);
 

@@ -24,7 +24,10 @@ struct file_sums {
 int file_sums_read(int dir, const char *file, unsigned flags, struct file_sums *ret,
 		   struct err *ret_err);
 
-/* For a file that is being written: a thread hashes what is written in order from its start. */
+/*
+ * For a file that is being written: a thread hashes what is written in order from its start, and
+ * drops the older of those pages from the cache.
+ */
 struct file_hasher;
 
 /* @fd is readable, and borrowed until file_hasher_finish. */

@@ -116,7 +116,7 @@ The same login, refusal, screenshot or keyboard input is recorded once in ten mi
 Each node keeps its own records, and copies of those that it has heard from the others, in _/var/lib/domus/audit_ for 90 days. They also go to its journal, after "audit:".
 The files take up to 16 MiB for each user and day, and stop when less than 128 MiB is free; *status* then shows an alarm. Root on a node can change that node's files, and a damaged line is skipped without notice.
 To check a node's records, compare *audit --node* there with the same command on another node, which adds its copies.
-_index.db_ beside them speeds up searches. It is rebuilt if it is damaged or deleted.
+_index.db_ in that directory speeds up searches. It is rebuilt if it is damaged or deleted.
 While its disk hangs, a node holds 4 MiB of records. It drops further ones, with an alarm, and logs their number.
 An agent that is killed loses its last two seconds of records from its own files; its journal and the other nodes get them at once.
 
