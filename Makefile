@@ -106,7 +106,7 @@ $$($1.obj): | $(B)/include/$1 $$($1.scripts:%.sh=$(B)/made/%.inc)
 $$($1.scripts:%.sh=$(B)/made/%.inc): $$($1.scripts)
 $(B)/include/$1: private LINKS := $1 $$($1.may)
 $(B)/lib/$1.a: $$($1.obj) $(B)/stamp/$1
-$(B)/stamp/$1: private TEXT := $$($1.obj)
+$(B)/stamp/$1: private TEXT := $$($1.obj:$(B)/%=%)
 UNITS += $$($1.units)
 $$(foreach u,$$($1.units),$$(eval unit.$$u := $1))
 endef
