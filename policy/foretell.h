@@ -28,7 +28,7 @@ struct foretold_step {
 	char cause[MODEL_TEXT_MAX];	/* @why without @from and @to */
 };
 
-/* A guest to which something happens that would not happen anyway, or that the orders are about. */
+/* A guest to which something happens that would not happen anyway, that the orders are about, or that is left on their node. */
 struct foretold_guest {
 	char name[MODEL_NAME_MAX];
 	uint32_t before, after;		/* its nodes; 0: none */

@@ -214,6 +214,19 @@ static bool is_ordered(const struct whatif *what, const char *guest)
 	return false;
 }
 
+/* Of a node that is assumed to be lost or emptied: a guest that fares badly is told of, even if it does so anyway. */
+static bool is_stranded(const struct whatif *what, const struct foretold_guest *g)
+{
+	bool concerned = is_lost(what, g->before);
+
+	for (size_t i = 0; i < what->n_orders; i++) {
+		const struct command *c = &what->orders[i];
+
+		concerned |= (c->kind == CMD_NODE_DRAIN || c->kind == CMD_NODE_SHUTDOWN) && c->node == g->before;
+	}
+	return concerned && (g->left || g->stays);
+}
+
 static bool is_moved(const struct foretold *f, const char *guest)
 {
 	const struct foretold_step *s;
@@ -240,7 +253,7 @@ static void keep_difference(struct foretold *f, const struct foretold *anyway, c
 	for (size_t i = 0; i < f->guests.n; i++) {
 		const struct foretold_guest *g = &f->guests.v[i];
 
-		if (!ends_alike(g, &anyway->guests.v[i]) || is_ordered(what, g->name) || is_moved(f, g->name))
+		if (!ends_alike(g, &anyway->guests.v[i]) || is_ordered(what, g->name) || is_moved(f, g->name) || is_stranded(what, g))
 			f->guests.v[n++] = *g;
 	}
 	f->guests.n = n;

@@ -119,6 +119,31 @@ static void test_no_room(void **state)
 	arena_free(a);
 }
 
+/* A node is lost already, and nobody can fence it: its guest stays down with or without the plan. */
+static void test_lost_already(void **state)
+{
+	struct arena *a = arena_new(3, true);
+	const struct whatif plans[] = {
+		{ .lost = (uint32_t[]){ 1 }, .n_lost = 1 },
+		{ .orders = &(struct command){ .kind = CMD_NODE_DRAIN, .node = 1 }, .n_orders = 1 },
+	};
+	struct foretold f;
+
+	(void)state;
+	arena_run(a, "db1", 300, 1);
+	arena_open(a, 1 << 2 | 1 << 3, 1 << 2 | 1 << 3);
+	arena_decide(a);
+	for (size_t i = 0; i < ARRAY_SIZE(plans); i++) {
+		f = tell(a, &plans[i]);
+		assert_true(guest(&f, "db1")->left);
+		foretold_free(&f);
+	}
+	f = tell(a, &(struct whatif){ .orders = &(struct command){ .kind = CMD_NODE_DRAIN, .node = 2 }, .n_orders = 1 });
+	assert_int_equal(f.guests.n, 0);
+	foretold_free(&f);
+	arena_free(a);
+}
+
 /* What cannot be ordered is refused here as it would be there. */
 static void test_refused(void **state)
 {
@@ -181,7 +206,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_drain),	cmocka_unit_test(test_loss), cmocka_unit_test(test_no_majority),
-		cmocka_unit_test(test_no_room),
+		cmocka_unit_test(test_no_room), cmocka_unit_test(test_lost_already),
 		cmocka_unit_test(test_refused), cmocka_unit_test(test_sum),  cmocka_unit_test(test_order),
 	};
 
