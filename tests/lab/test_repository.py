@@ -168,6 +168,8 @@ def test_a_job_and_its_retention(cluster, nas):
     assert ids(cluster, "job-a") == [*by_job[:3], by_hand]
     cluster.wait_event(f"retention deleted job-a/{by_job[3]}", mark)
     assert "night" in refusal(lambda: cluster.ask("repository", "delete", "nas")).text
+    cluster.ask("backup", "job", "set", "night", "guests=nobody")
+    assert "covers no guest" in refusal(lambda: cluster.ask("backup", "job", "run", "night")).text
     cluster.ask("backup", "job", "delete", "night")
     assert not cluster.ask("backup", "prune", "--dry-run")
 

@@ -307,7 +307,6 @@ static enum verdict run_look(struct follow *f, const struct reply *r, struct buf
 static int run_now(struct cli *cli, const struct reply *jobs, const json_t *job)
 {
 	_cleanup_(reply_clear) struct reply begun = { 0 }, ended = { 0 };
-	int ret = cli_call(cli, METHOD_BACKUP_JOB_RUN, name_params(cli), &begun);
 	struct follow f = { .cli = cli,
 			    .method = METHOD_BACKUP_JOB_LIST,
 			    .name = cli_str(job, "name"),
@@ -317,8 +316,15 @@ static int run_now(struct cli *cli, const struct reply *jobs, const json_t *job)
 			    .failed_code = 1,
 			    .ctx = &begun.now_us };
 	bool waits = !cli_flag(cli, OPT_NO_WAIT);
+	int ret;
 
 	(void)jobs;
+	if (!json_array_size(json_object_get(job, "covers")))
+		return cli_error(
+			cli, EXIT_REFUSED,
+			"backup job run: %s covers no guest; see `domus backup job show %s`",
+			f.name, f.name);
+	ret = cli_call(cli, METHOD_BACKUP_JOB_RUN, name_params(cli), &begun);
 	if (ret == 0 && waits)
 		ret = follow(&f, &ended);
 	if (ret == 0 && !cli_json(cli, &begun))
