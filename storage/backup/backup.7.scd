@@ -70,7 +70,7 @@ A migration, a start, a stop or any change of the guest's devices or volumes int
 	What to keep; at least one is needed.
 
 *bandwidth*=_SIZE_
-	The limit per second for each backup, such as 50M. A node runs one scheduled backup at a time.
+	The limit per second for each backup, such as 50M. It applies to what is read from the disks, which in a full backup of a running guest includes their holes. A node runs one scheduled backup at a time.
 
 *compress*=yes|no
 	The default is no.
