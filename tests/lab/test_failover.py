@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import os
+import select
 import signal
 import time
 from typing import Iterator
@@ -12,6 +13,7 @@ import pytest
 
 from clusterkit import REFUSED, Cluster, keeps, refusal
 from labkit import Fetch, WebClient, domus, get_page, guest_address, lost_acknowledged, wait_for
+from taskkit import begin
 
 AGENT_GRACE_S = 30      # an agent that is away for longer counts as lost
 
@@ -111,6 +113,22 @@ def test_without_a_fence_device_a_person_is_waited_for(no_device: Cluster) -> No
     assert cluster.page("web1", other_than=before.boot).count >= told
     assert cluster.node_state("n1")["proof"]["kind"] == "confirmed"
     assert cluster.guest("web1")["node"] != "n1"
+
+
+def test_plans_and_backups_tell_of_a_lost_guest(no_device: Cluster) -> None:
+    """The backup waits, and is made after the failover."""
+    cluster, n2 = no_device, no_device.node("n2")
+    cluster.run("web1", on="n1")
+    (cluster.lab.folder / "srv/later").mkdir()
+    cluster.node("n1").crash()
+    cluster.wait_guest("web1", state="lost")
+    for question in ("drain", "fail"):
+        plan = n2.exec("domus", "plan", question, "n1", check=False)
+        assert plan.returncode == REFUSED and "1 guest would be down" in plan.stdout
+    backup = begin(n2, "backup", "create", "web1", "--to", "/srv/later")
+    assert select.select([backup.stderr], [], [], 30)[0] and "the node of web1 is lost" in backup.stderr.readline()
+    domus(n2, "node", "confirm-off", "n1", "--yes")
+    assert "web1 has the backup" in backup.communicate(timeout=60)[0]
 
 
 @pytest.mark.parametrize("how", ["cable", "pause"])

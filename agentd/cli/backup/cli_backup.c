@@ -17,6 +17,17 @@ static json_t *params_of(const struct cli *cli)
 	return json_pack("{s:s, s:s*}", "name", cli->args[0], "path", cli->options[OPT_TO]);
 }
 
+static void warn_if_lost(struct follow *f, const json_t *guest)
+{
+	bool *was_lost = f->ctx, is_lost = !strcmp(cli_str(guest, "state"), "lost");
+
+	if (is_lost && !*was_lost)
+		cli_error(f->cli, 0,
+			  "the backup waits, since the node of %s is lost; see `domus why %s`",
+			  f->name, f->name);
+	*was_lost = is_lost;
+}
+
 static enum verdict create_look(struct follow *f, const struct reply *r, struct buf *text)
 {
 	const json_t *b = json_object_get(r->result, "backups");
@@ -24,6 +35,7 @@ static enum verdict create_look(struct follow *f, const struct reply *r, struct 
 	if ((uint64_t)cli_int(b, "fulfilled") >= f->since)
 		return FOLLOW_DONE;
 	if ((uint64_t)cli_int(b, "wanted") == f->since && !made_interrupted()) {
+		warn_if_lost(f, r->result);
 		buf_printf(text, "%s is being backed up", f->name);
 		return FOLLOW_ON;
 	}
@@ -51,6 +63,7 @@ static void cancel_interrupted(struct cli *cli)
 
 static int await(struct cli *cli, uint64_t since)
 {
+	bool was_lost = false;
 	struct follow f = { .cli = cli,
 			    .method = METHOD_GUEST_SHOW,
 			    .key = "name",
@@ -59,7 +72,8 @@ static int await(struct cli *cli, uint64_t since)
 			    .wait_ms = 250,
 			    .look = create_look,
 			    .failed_code = 1,
-			    .since = since };
+			    .since = since,
+			    .ctx = &was_lost };
 	struct reply r;
 	int ret = follow(&f, &r);
 	const json_t *b = json_object_get(r.result, "backups");
