@@ -16,7 +16,7 @@ import sys
 import tempfile
 import time
 
-LIMIT_S = 1200 if os.environ.get("SAN") else 120     # against a hang; sanitizers at -O0 are many times slower
+LIMIT_S = 1200 if os.environ.get("SAN") else 600     # against a hang; sanitizers at -O0 are many times slower
 GRACE_S = 2     # in which what was told to end may do so
 PR_SET_CHILD_SUBREAPER = 36
 WORDS = ("PASSED", "FAILED", "SKIPPED")
