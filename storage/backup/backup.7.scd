@@ -80,7 +80,7 @@ A migration, a start, a stop or any change of the guest's devices or volumes int
 
 *enabled*=yes|no
 
-A new job runs immediately; changing a job does not run it. *backup job run* runs it now and waits, and *backup job verify* starts a verification. Once a job exists, *domus status* names the guests that no job or schedule covers.
+A new job runs immediately; changing a job does not run it. *backup job run* runs it now and waits, or refuses if it covers no guest; *backup job verify* starts a verification. Once a job exists, *domus status* names the guests that no job or schedule covers.
 
 *backup schedule* does the same for one guest, once a day. It takes the retention counts, and *at* in UTC.
 
