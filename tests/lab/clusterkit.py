@@ -15,7 +15,7 @@ import time
 from pathlib import Path
 from typing import Callable
 
-from labkit import DomusFailed, Fetch, Lab, LabError, Node, WebClient, domus, guest_address, guest_spec, wait_for
+from labkit import FETCHES_MAX, DomusFailed, Fetch, Lab, LabError, Node, WebClient, domus, guest_address, guest_spec, wait_for
 
 NAME = "lab"
 VOLUME_SIZE = "1M"
@@ -190,9 +190,9 @@ class Cluster:
         self.wait_guest(name, state="running", **({"node": on} if on else {}))
         return self.page(name)
 
-    def client(self, name: str = "web1", page: str = "/count", every_ms: int = 20) -> WebClient:
+    def client(self, name: str = "web1", page: str = "/count", every_ms: int = 20, at_once: int = FETCHES_MAX) -> WebClient:
         """A web client of a guest, started."""
-        client = WebClient(self.lab, guest_address(self.numbers[name]), page, every_ms)
+        client = WebClient(self.lab, guest_address(self.numbers[name]), page, every_ms, at_once=at_once)
         self.clients.append(client)
         return client.start()
 

@@ -21,7 +21,7 @@ from labproc import LabError, wait_for
 from labqmp import Qmp
 from labtext import NETWORK
 
-__all__ = ["Checker", "DomusFailed", "Fetch", "Lab", "LabError", "Node", "Qmp", "WebClient", "answer", "domus", "get_page",
+__all__ = ["FETCHES_MAX", "Checker", "DomusFailed", "Fetch", "Lab", "LabError", "Node", "Qmp", "WebClient", "answer", "domus", "get_page",
            "guest_address", "guest_cmdline", "guest_spec", "longest_gap", "lost_acknowledged", "read_counter",
            "wait_for"]
 
@@ -30,6 +30,7 @@ PYTHON = "/usr/bin/python3"
 GUEST_CMDLINE = ("console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests no_timer_check noreplace-smp "
                  "8250.nr_uarts=1 i8042.noaux i8042.nokbd initcall_blacklist=init_kprobe_trace")
 COUNTER_MAGIC = b"DOMUSCNT"
+FETCHES_MAX = 800       # below the usual limit of open files
 
 
 class DomusFailed(LabError):
@@ -101,13 +102,17 @@ class Fetch(NamedTuple):
 
 
 class WebClient:
-    """A client in the lab's switch that starts a fetch every so often, whether or not earlier ones are back."""
+    """A client in the lab's switch that starts a fetch every so often, with at most @at_once in progress.
 
-    def __init__(self, lab: Lab, address: str, page: str = "/", every_ms: int = 10, limit_ms: int = 2000) -> None:
+    A gap is measured only as exactly as fetches start during it. A client that makes load needs a small @at_once,
+    or a slow guest answers nothing but fetches that have timed out."""
+
+    def __init__(self, lab: Lab, address: str, page: str = "/", every_ms: int = 10, limit_ms: int = 2000,
+                 at_once: int = FETCHES_MAX) -> None:
         self.lab = lab
         self.address = address
         self.path = lab.folder / f"client-{address}{page.replace('/', '-')}.log"
-        self.arguments = (PYTHON, str(SOURCE / "webclient.py"), address, page, str(every_ms), str(limit_ms))
+        self.arguments = (PYTHON, str(SOURCE / "webclient.py"), address, page, str(every_ms), str(limit_ms), str(at_once))
         self.process: subprocess.Popen | None = None
 
     def start(self) -> "WebClient":

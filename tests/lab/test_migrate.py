@@ -118,7 +118,7 @@ def test_a_busy_guest(trip: Trip) -> None:
     """Back and forth under load, again and again: its memory comes over whole (a page lost shows as a crash)."""
     cluster = trip.cluster
     before = trip.before
-    clients = [cluster.client(page=page, every_ms=5) for page in ("/", "/count")]
+    clients = [cluster.client(page=page, every_ms=5, at_once=8) for page in ("/", "/count")]
     for target in (trip.target, trip.source) * 3:
         cluster.ask("guest", "migrate", "web1", target)
         clients[1].wait_for_page(since=time.monotonic())

@@ -1,8 +1,8 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""A client that starts a fetch every so many milliseconds, whether or not earlier ones are back.
+"""A client that starts a fetch every so many milliseconds, unless AT_ONCE earlier ones are not back yet.
 
-    webclient.py ADDRESS PAGE EVERY_MS LIMIT_MS      one line of JSON a fetch, as it ends, until SIGTERM
+    webclient.py ADDRESS PAGE EVERY_MS LIMIT_MS AT_ONCE      one line of JSON a fetch, as it ends, until SIGTERM
 
 A line has start and end (seconds of CLOCK_MONOTONIC, the same for all processes of a machine) and either the page's
 boot and count, or error.
@@ -18,7 +18,6 @@ import sys
 import time
 
 PAGE = re.compile(r"boot=(\S+) count=(\d+) ")
-WAITING_MAX = 800       # below the usual limit of open files
 
 
 async def answer(address: str, page: str) -> dict:
@@ -49,14 +48,14 @@ async def fetch(address: str, page: str, limit_s: float) -> None:
     sys.stdout.flush()
 
 
-async def run(address: str, page: str, every_s: float, limit_s: float) -> None:
+async def run(address: str, page: str, every_s: float, limit_s: float, at_once: int) -> None:
     """Starts fetches at their times until told to stop; those under way are abandoned then."""
     stop = asyncio.Event()
     asyncio.get_running_loop().add_signal_handler(signal.SIGTERM, stop.set)
     waiting: set[asyncio.Task] = set()
     due = time.monotonic()
     while not stop.is_set():
-        if len(waiting) < WAITING_MAX:
+        if len(waiting) < at_once:
             task = asyncio.create_task(fetch(address, page, limit_s))
             waiting.add(task)
             task.add_done_callback(waiting.discard)
@@ -71,6 +70,6 @@ async def run(address: str, page: str, every_s: float, limit_s: float) -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) != 5:
+    if len(sys.argv) != 6:
         sys.exit(__doc__)
-    asyncio.run(run(sys.argv[1], sys.argv[2], int(sys.argv[3]) / 1000, int(sys.argv[4]) / 1000))
+    asyncio.run(run(sys.argv[1], sys.argv[2], int(sys.argv[3]) / 1000, int(sys.argv[4]) / 1000, int(sys.argv[5])))
