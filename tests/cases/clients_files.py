@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 from typing import Iterable
 
-from client import Client, Refused, digest, document, run
+from client import LATER_TRY_S, Client, Refused, digest, document, run
 
 SMB_SIZE = 32768
 NFS_SIZE = 3072     # libnfs 4.0 cannot encode a WRITE of NFS 4 with more than 4 KiB
@@ -25,7 +25,7 @@ class Session:
         own = [f"--option={name} directory={client.folder}" for name in ("cache", "state", "lock")]
         self.process = subprocess.Popen(
             ["setpriv", "--pdeathsig", "KILL", "smbclient", f"//{client.address}/shared", "--port=445", f"--user={person}",
-             "--configfile=/dev/null", "--use-kerberos=off", *own],
+             "--configfile=/dev/null", "--use-kerberos=off", f"--timeout={LATER_TRY_S}", *own],
             bufsize=0, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, cwd=client.folder,
             env={**os.environ, "PASSWD": client.example.password(person), "CLI_FORCE_INTERACTIVE": "1", "TERM": "dumb", "COLUMNS": "1000"})
         self.greeted = False
