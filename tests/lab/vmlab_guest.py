@@ -10,6 +10,7 @@ import json
 import re
 import shlex
 import time
+from typing import Iterator
 
 import pytest
 
@@ -19,7 +20,8 @@ from vmlab import Machine
 from vmlab_product import domus, form
 
 MACHINES = {"memory_mib": 768, "lun_mib": (2048,)}
-START_S = 120           # a deadline for emulated nodes on a busy host
+START_S = 600           # a nested guest boots in two minutes on an idle host
+BOOT_POLL_S = 3         # each try takes CPU time from the guest that boots
 LOST_S = 180
 FILL_S = 400
 # Plain bash, since an emulated processor takes a second to start anything larger.
@@ -32,6 +34,18 @@ PAGE = re.compile(r"boot=(\S+) count=(\d+) ")
 def cluster(machines: list[Machine]) -> list[Machine]:
     """Both nodes are one cluster, with a pool fast and room for guests."""
     return form(machines, guests=True)
+
+
+@pytest.fixture(autouse=True)
+def no_guest_outlives_a_failure(request: pytest.FixtureRequest, cluster: list[Machine]) -> Iterator[None]:
+    """It would take the memory and CPU time that the next tests need."""
+    failed = request.session.testsfailed
+    yield
+    if request.session.testsfailed > failed and all(machine.is_on() for machine in cluster):
+        for machine in cluster:
+            machine.sh("touch /run/counted")
+        for guest in domus(cluster[0], "guest list"):
+            cluster[0].run(f"/opt/domus guest destroy {guest['name']}", START_S)
 
 
 def pages(text: str) -> list[tuple[str, int]]:
@@ -77,7 +91,7 @@ def run_guest(cluster: list[Machine], name: str, number: int, volume: str, **key
     spec = {"name": name, "memory_mib": 128, "vcpus": 1, "vnc": False, "kernel": "/opt/vmlinux", "initrd": "/opt/initrd.img",
             "cmdline": guest_cmdline(name, number), "disks": [{"pool": "fast", "volume": name}], "nics": [{"bridge": "br0"}], **keys}
     first.sh(f"echo {shlex.quote(json.dumps(spec))} >/run/spec && /opt/domus guest define /run/spec && /opt/domus guest start {name} --on n1", START_S)
-    return wait_for(lambda: fetch(first, number), START_S, f"{name} serves pages", 0.5)
+    return wait_for(lambda: fetch(first, number), START_S, f"{name} serves pages", BOOT_POLL_S)
 
 
 def active(machine: Machine, name: str) -> bool:
@@ -218,7 +232,7 @@ def test_a_raw_volume_is_kept_while_its_guest_runs(cluster: list[Machine]) -> No
     wait_for(lambda: domus(first, "guest show raw2")["state"] == "stopped", START_S, "raw2 stops", 0.5)
     domus(first, "snapshot revert raw2 now")
     first.sh("/opt/domus guest start raw2 --on n1", START_S)
-    _, count = wait_for(lambda: fetch(first, 3), START_S, "raw2 serves pages", 0.5)
+    _, count = wait_for(lambda: fetch(first, 3), START_S, "raw2 serves pages", BOOT_POLL_S)
     assert low <= count <= high
     first.sh("/opt/domus guest stop raw2 --now")
 
@@ -260,6 +274,6 @@ def test_an_image_grows_migrates_and_outlives_its_node(cluster: list[Machine]) -
     second.power_off()
     # Of two nodes, neither goes on without a device or a person.
     wait_for(lambda: first.run("/opt/domus ledger force --verified-off n2 --yes").status == 0, LOST_S, "n1 goes on alone", 2)
-    again = wait_for(lambda: fetch(first, 2), LOST_S, "web1 runs again", 1)
+    again = wait_for(lambda: fetch(first, 2), START_S, "web1 runs again", BOOT_POLL_S)
     assert again[0] != boot and again[1] >= count
     assert active(first, "web1")
