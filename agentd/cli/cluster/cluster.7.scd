@@ -165,6 +165,7 @@ It then lists the affected guests, with their new node and their downtime. If a 
 The times come from the cluster's own history. The range in brackets is meant to hold nine times in ten. A time without enough history is marked as guessed (*guessed* in JSON), and its range reaches from a quarter to ten times the value. Later the range follows the errors of recent predictions. *plan history* lists the last 20 steps of each kind. Each has the time that was predicted from the history before it.
 
 - A migration's time follows from the guest's memory in use, the rate at which it wrote memory in its last migration, and the speed of the last five migrations between these nodes, or else in the cluster. Parallel migrations share that speed. One of less than 16 MiB, or near its bandwidth limit, tells no speed. The plan does not tell whether a busy guest will be slowed down. Storage migrations are neither predicted nor recorded.
+- That time runs from the order until the guest runs on the target. *guest migrate* prints a shorter one: the hypervisor's, for sending the memory.
 - Memory in use is measured by each migration, and for guests of 512 MiB or more with the history of load. Until then all memory counts.
 - A migration's downtime is the hypervisor's figure. A client also waits for the hand-over.
 - A fencing takes as long as the last ones of that node, or else of the others. A stop and a boot take as long as the guest's last one. A boot ends when the guest agent answers, so it is known only with *guest_agent*.
