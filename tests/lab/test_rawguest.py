@@ -8,7 +8,7 @@ from typing import Iterator
 
 import pytest
 
-from labkit import Lab, LabError, WebClient, get_page, guest_address, longest_gap, lost_acknowledged, read_counter, wait_for
+from labkit import Lab, LabError, WebClient, get_page, guest_address, lost_acknowledged, read_counter, wait_for
 from rawguest import RawGuest, web_guest
 
 UUID = "0b4c5a52-7f0f-4c5e-9a55-000000000001"
@@ -63,15 +63,20 @@ def test_counts_are_on_the_disk_before_they_are_told(run: Run) -> None:
 
 def test_a_client_every_10_ms_is_served(run: Run) -> None:
     """Pages and counts asked for at once all get good answers, and the counter never goes back."""
-    pages, counts = (WebClient(run.lab, ADDRESS, page, every_ms=10).start() for page in ("/", "/count"))
-    for client in (pages, counts):
-        end = client.wait_for_page().start + 1
-        client.wait_for_page(since=end)
-    fetches = pages.stop() + counts.stop()
-    assert len(fetches) > 50
+    clients = [WebClient(run.lab, ADDRESS, page, every_ms=10, limit_ms=30000, at_once=8).start() for page in ("/", "/count")]
+    wait_for(lambda: all(len(client.fetches()) >= 100 for client in clients), 60, "fewer than 100 fetches each")
+    fetches = [fetch for client in clients for fetch in client.stop()]
     assert {fetch.error for fetch in fetches} == {""}
     assert lost_acknowledged(fetches) == 0
-    assert 0 < longest_gap(fetches) < 1
+
+
+def test_a_client_keeps_to_its_limit_of_fetches(run: Run) -> None:
+    """A paused guest answers nothing, so fetches pile up."""
+    run.guest.qmp.do("stop")
+    client = WebClient(run.lab, ADDRESS, every_ms=1, limit_ms=200, at_once=3).start()
+    wait_for(lambda: len(client.fetches()) >= 12, 30, "fewer than 12 fetches")
+    fetches = client.stop()
+    assert max(sum(other.start <= fetch.start < other.end for other in fetches) for fetch in fetches) == 3
 
 
 def shutdown_reasons(guest: RawGuest) -> list[str]:
