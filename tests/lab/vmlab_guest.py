@@ -14,6 +14,7 @@ from typing import Iterator
 
 import pytest
 
+from conftest import FAILED
 from labkit import guest_address, guest_cmdline
 from labproc import wait_for
 from vmlab import Machine
@@ -39,9 +40,8 @@ def cluster(machines: list[Machine]) -> list[Machine]:
 @pytest.fixture(autouse=True)
 def no_guest_outlives_a_failure(request: pytest.FixtureRequest, cluster: list[Machine]) -> Iterator[None]:
     """It would take the memory and CPU time that the next tests need."""
-    failed = request.session.testsfailed
     yield
-    if request.session.testsfailed > failed and all(machine.is_on() for machine in cluster):
+    if request.node.stash.get(FAILED, False) and all(machine.is_on() for machine in cluster):
         for machine in cluster:
             machine.sh("touch /run/counted")
         for guest in domus(cluster[0], "guest list"):
