@@ -118,6 +118,8 @@ enum reply_code client_call(struct client *c, enum method method, json_t *params
 	if (strlen(text) > PROTO_REQUEST_MAX)
 		return set(ret, REPLY_BAD_REQUEST, "the request is longer than 128 KiB");
 	r = c->ops->exchange(c->ctx, text, strlen(text), TIMEOUT_MS + (int)wait_ms, &reply, &err);
+	if (r == -ENOTCONN && c->on_gone)
+		c->on_gone();
 	if (r < 0)
 		return lost(ret, method, &err);
 	return take(ret, &reply);

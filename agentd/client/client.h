@@ -32,6 +32,7 @@ struct client {
 	char service[PROTO_SERVICE_SIZE];
 	int64_t last_id;	/* of the last request */
 	char token[96], sudo_user[64], from[64];	/* each request says these, unless they are "" */
+	void (*on_gone)(void);	/* NULL, or called when a request finds the connection closed */
 };
 
 /*

@@ -84,7 +84,7 @@ static int exchange(void *ctx, const char *request, size_t len, int timeout_ms,
 	if (n == -ETIMEDOUT)
 		return err_set(ret_err, -ETIMEDOUT, "the agent did not answer within %d s",
 			       timeout_ms / 1000);
-	if (n == -ENOTCONN || n == -ECONNRESET || n == -EPIPE)
+	if (n == -ENOTCONN || n == -ECONNRESET || n == -ECONNREFUSED || n == -EPIPE)
 		return err_set(ret_err, -ENOTCONN, "the agent exited before it answered");
 	if (n < 0)
 		return err_set(ret_err, (int)n, "asking the agent: %s", strerror((int)-n));

@@ -3,9 +3,11 @@
 
 from __future__ import annotations
 
+import ctypes
 import fcntl
 import os
 import signal
+import socket
 import subprocess
 from contextlib import contextmanager, suppress
 from pathlib import Path
@@ -15,6 +17,8 @@ from clusterkit import Cluster, cmdline
 from labkit import Node, wait_for
 
 WAYS = ("ctrl-c", "cancel", "command", "task", "agent", "node")
+SYS_PIDFD_GETFD = 438
+FRAME_FD_END = 256      # a worker keeps its follower's socket at or above this number
 
 
 @contextmanager
@@ -36,6 +40,17 @@ def workers(node: Node) -> list[int]:
     """The processes of its tasks, without their children."""
     agent = node.daemon_pid("agent")
     return [pid for pid in map(int, Path(f"/proc/{agent}/task/{agent}/children").read_text().split()) if "--task" in cmdline(pid)]
+
+
+def disconnect(worker: int) -> None:
+    """Shuts a worker's sockets to its agent down. A dying agent does so just before the worker is killed."""
+    process = os.pidfd_open(worker)
+    copies = [ctypes.CDLL(None).syscall(SYS_PIDFD_GETFD, process, number, 0) for number in range(3, FRAME_FD_END)]
+    os.close(process)
+    for copy in (copy for copy in copies if copy >= 0):
+        with suppress(OSError), socket.fromfd(copy, socket.AF_UNIX, socket.SOCK_STREAM) as connection:      # or it is a file
+            connection.shutdown(socket.SHUT_RDWR)
+        os.close(copy)
 
 
 def open_tasks(cluster: Cluster) -> list[dict]:

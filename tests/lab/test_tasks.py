@@ -14,7 +14,7 @@ import pytest
 
 from clusterkit import REFUSED, refusal
 from labkit import domus, wait_for
-from taskkit import await_none, begin, belongings, held, open_tasks, strike
+from taskkit import await_none, begin, belongings, disconnect, held, open_tasks, strike, workers
 
 
 @pytest.fixture
@@ -72,6 +72,18 @@ def test_an_interrupted_task_leaves_nothing(cluster, gold, way, state, status):
     assert cluster.ask("task", "show", task)["state"] == state
     domus(node, "guest", "clone", "gold", "copy")
     domus(node, "guest", "delete", "copy", "--disks")
+    assert belongings(cluster) == before
+
+
+def test_a_task_that_loses_its_connection_is_named(cluster, gold):
+    node, before = cluster.node("n2"), belongings(cluster)
+    with held(gold), begin(node, "guest", "clone", "gold", "copy", "--json") as clone:
+        task = at_second_disk(cluster)
+        disconnect(*workers(node))
+        output, errors = clone.communicate(timeout=90)
+    message = f"task {task} (clone copy) failed: its connection to the agent was closed"
+    assert (clone.returncode, errors, json.loads(output)["error"]["message"]) == (7, f"domus: {message}\n", message)
+    await_none(cluster)
     assert belongings(cluster) == before
 
 

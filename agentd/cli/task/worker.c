@@ -168,15 +168,32 @@ static int prepare(struct worker *w, const json_t *job, struct cli_io *io, struc
 	return 0;
 }
 
+/*
+ * An agent that dies closes its sockets a moment before the kernel kills its workers. The follower
+ * gets no exit code in either case, and so reports which task is lost.
+ */
+static void exit_without_agent(void)
+{
+	fputs("its connection to the agent was closed", stderr);
+	_exit(reply_exit_code(REPLY_NO_AGENT));
+}
+
 /* Only its own agent knows this process as the task's. */
 static enum reply_code connect_agent(void *ctx, const char *suffix, struct client *ret,
 				     struct err *ret_err)
 {
 	const struct worker *w = ctx;
+	enum reply_code code;
 
 	(void)suffix;
 	*ret = w->line;
-	return w->line.ops ? REPLY_OK : client_connect(w->socket, ret, ret_err);
+	code = w->line.ops ? REPLY_OK : client_connect(w->socket, ret, ret_err);
+	if (w->follower < 0)
+		return code;
+	if (code == REPLY_NO_AGENT)
+		exit_without_agent();
+	ret->on_gone = exit_without_agent;
+	return code;
 }
 
 static int run_words(const json_t *words, const struct cli_io *io)
