@@ -217,11 +217,14 @@ check-lab: all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) LAB=$(LAB) $(PYTHON) -m pytest -q -p no:cacheprovider $(SIDE_BY_SIDE) \
 		--basetemp=$(abspath $(B))/pytest $(if $K,-k "$K") tests/lab
 
+# The steps after which clang's analyzer leaves a function. Its default, with FULL=1, is 225,000.
+ANALYZER_LIMIT = $(if $(filter-out 0,$(FULL)),,-Xclang -analyzer-config -Xclang max-nodes=25000)
+
 lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a) $(B)/include/unit
 	@$(PYTHON) tests/lint/layout.py
 	@$(PYTHON) -m pytest -q -p no:cacheprovider tests/lint/test_linters.py
 	@$(PYTHON) tests/lint/linters.py -std=gnu11 -D_GNU_SOURCE -I$(B)/include/unit -I$(B)/made \
-		$(call pkg_cflags,$(call pkgs_of,$(ROOMS)))
+		$(ANALYZER_LIMIT) $(call pkg_cflags,$(call pkgs_of,$(ROOMS)))
 	@$(PYTHON) tests/lint/ledger_owners.py --self-test $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
 	@$(PYTHON) tests/lint/ledger_owners.py --check $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
 	@codespell --ignore-words tests/lint/spelling.txt README.md agentd/HACKING.md $(MANUALS) $(shell find docs -name '*.md')

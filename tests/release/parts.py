@@ -19,6 +19,7 @@ from typing import NamedTuple
 # The arguments of make, the short parts first.
 PARTS = {
     "demo": ["demo"],
+    "lint": ["lint", "FULL=1"],
     "web": ["check-web"],
     "console": ["check-console"],
     "fresh-seeds": ["fresh-seeds"],
