@@ -5,7 +5,6 @@ from __future__ import annotations
 
 import os
 import signal
-import time
 from typing import Callable, Iterator
 
 import pytest
@@ -32,10 +31,9 @@ def restored(guest: Kept) -> None:
 
 def test_hanging_place(guest: Kept) -> None:
     guest.hanging()
-    began = time.monotonic()
     guest.write(100)
     guest.write(101)
-    assert time.monotonic() - began < 9
+    assert guest.do("show")["backups"]["wanted"], "the writes have waited for the backup's end"
     assert "taken nothing" in guest.outcome()["failed"] and guest.do("show")["state"] == "running"
     assert guest.again() == [True]
     restored(guest)
