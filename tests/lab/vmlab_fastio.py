@@ -18,7 +18,7 @@ import vmlab_image
 from clusterkit import keeps
 from guardkit import STILL, STOPS
 from labproc import wait_for
-from vmlab import Machine, VmLab
+from vmlab import HARDWARE_CPU, Machine, VmLab
 from vmlab_guard import GUARDD, order
 from vmlab_guest import START_S, Client, run_guest, stored_count
 from vmlab_product import ORDER_S, domus, form
@@ -42,7 +42,7 @@ def image(build: Path) -> Path:
 @pytest.fixture(scope="module")
 def machines(build: Path) -> Iterator[list[Machine]]:
     programs = list(map(Path, os.environ["VM_PROGRAMS"].split()))
-    lab = VmLab(build, programs=(*programs, *libraries(programs)), memory_mib=768, cpu="max,-hypervisor", image=image(build))
+    lab = VmLab(build, programs=(*programs, *libraries(programs)), memory_mib=768, cpu=HARDWARE_CPU, image=image(build))
     try:
         lab.up(1)[0].sh("cp --symbolic-link --update=none /opt/lib*.so* /usr/lib/x86_64-linux-gnu")
         yield lab.machines

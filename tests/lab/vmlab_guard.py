@@ -8,9 +8,9 @@ import pytest
 from clusterkit import keeps
 from guardkit import STILL, State
 from labproc import wait_for
-from vmlab import Machine
+from vmlab import HARDWARE_CPU, Machine
 
-MACHINES = {"cpu": "max,-hypervisor"}
+MACHINES = {"cpu": HARDWARE_CPU}
 WATCHDOG_S = 4
 SLACK_S = 2
 UUID = "00000000-0000-4000-8000-000000000001"

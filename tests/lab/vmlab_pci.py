@@ -19,7 +19,7 @@ from guardkit import STILL, STOPS
 from labkit import guest_cmdline, read_counter
 from labproc import wait_for
 from labtext import corosync_conf
-from vmlab import Machine, VmLab
+from vmlab import HARDWARE_CPU, Machine, VmLab
 from vmlab_guard import GUARDD, order
 from vmlab_guest import fetch
 from vmlab_product import BRIDGE, JOIN_S, TOKEN_MS, domus, start_agent
@@ -46,7 +46,7 @@ class IommuMachine(Machine):
 
 @pytest.fixture(scope="module")
 def machines(build: Path) -> Iterator[list[Machine]]:
-    lab = VmLab(build, programs=tuple(map(Path, os.environ["VM_PROGRAMS"].split())), memory_mib=1024, cpu="max,-hypervisor")
+    lab = VmLab(build, programs=tuple(map(Path, os.environ["VM_PROGRAMS"].split())), memory_mib=1024, cpu=HARDWARE_CPU)
     lab.machine = IommuMachine
     try:
         (lab.folder / "passed").write_bytes(bytes(1 << 20))

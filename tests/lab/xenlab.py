@@ -18,12 +18,12 @@ from typing import NamedTuple
 import xenlab_image
 from labproc import wait_for
 from labtext import corosync_conf
-from vmlab import Machine, VmLab
+from vmlab import HARDWARE_CPU, Machine, VmLab
 from vmlab_product import BRIDGE, DISK, JOIN_S, ORDER_S, TOKEN_MS, domus, start_agent
 
 MEMORY_MIB = 1400
-# QEMU's emulation of these features does not satisfy Xen. Without the last one it passes for hardware.
-CPU = "max,-smap,-smep,-la57,-pku,-xsave,-avx,-avx2,-hypervisor"
+# QEMU's emulation of SMEP does not satisfy Xen. Nor does that of SMAP, LA57, PKU, XSAVE and AVX, which no node machine has.
+CPU = f"{HARDWARE_CPU},-smep"
 XEN_ARGUMENTS = "console=com1 dom0_mem=640M,max:640M spec-ctrl=no xpti=no"
 GUEST_ARGUMENTS = "console=hvc0 quiet mitigations=off cryptomgr.notests initcall_blacklist=init_kprobe_trace"
 XEN_SERVICES = """set -e
