@@ -56,7 +56,7 @@ class Cluster:
     def form(self) -> None:
         """Makes one cluster of the lab's fresh nodes, with a power switch each and a pool."""
         for node in self.lab.nodes:
-            wait_for(lambda: self.status(node).get("quorate"), SETTLE_S, f"{node.name}: no agent that is in a ring")
+            wait_for(lambda: self.status(node).get("quorate"), SETTLE_S, f"{node.name}: no agent that is in a ring", 0.05)
         first, *rest = self.lab.nodes
         domus(first, "cluster", "init", NAME)
         for node in rest:

@@ -29,6 +29,8 @@ from vmlab import Machine, VmLab  # noqa: E402
 pytest.register_assert_rewrite("webkit", "web_routes", "web_limits", "web_streams", "web_clients")
 
 LOG_LINES = 60
+# These run first: at the end, each would keep one lab busy for minutes after the other has finished.
+LONG_FILES = ("test_recovery.py", "test_web.py", "test_xen.py")
 REPORTS = build_folder() / "sanitizers" / str(os.getpid())
 numbers = itertools.count(1)
 os.environ.pop("DOMUS_HOST", None)      # it names a real cluster
@@ -72,6 +74,7 @@ def choose(config: pytest.Config, items: list[pytest.Item]) -> None:
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Without root there are no namespaces: say so, and go on."""
     choose(config, items)
+    items.sort(key=lambda item: item.path.name not in LONG_FILES)
     if os.geteuid() != 0:
         for item in items:
             item.add_marker(pytest.mark.skip(reason="a lab needs root: it makes network namespaces"))

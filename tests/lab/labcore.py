@@ -418,7 +418,7 @@ class Lab:
         wanted = nodes or self.nodes
         for node in wanted:
             wait_for(lambda: node.quorum() == (True, len(wanted)), deadline_s,
-                     f"{node.name}: corosync does not see {len(wanted)} nodes", 0.02)
+                     f"{node.name}: corosync does not see {len(wanted)} nodes", 0.1)
 
     def down(self, keep_logs: bool = False) -> None:
         """Ends the lab: no process, and so no namespace, mount or link of it remains. Good when there is none, too.

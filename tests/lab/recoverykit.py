@@ -90,7 +90,7 @@ def lose_cluster(cluster: Cluster, keeps: tuple[str, ...]) -> None:
         (aside / name).rename(lab.folder / "srv" / name)
     aside.rmdir()
     for node in lab.nodes:
-        wait_for(lambda: cluster.status(node).get("quorate"), 30, "no agent that is in a ring")
+        wait_for(lambda: cluster.status(node).get("quorate"), 30, "no agent that is in a ring", 0.05)
     domus(lab.nodes[0], "cluster", "init", NAME)
     for node in lab.nodes[1:]:
         domus(node, "cluster", "join")

@@ -4,6 +4,7 @@
 from datakit import bare_guest
 from installkit import boot_image
 from jobkit import agent_initrd, create, create_example, ended, output, run, snapshots, start_with_agent
+from labkit import GUEST_CMDLINE
 from recoverykit import create_repository
 from shellkit import Shell
 
@@ -11,7 +12,7 @@ from shellkit import Shell
 def define_on_disk(cluster, name):
     """A job's token cannot define a guest that boots a kernel of the host."""
     lab = cluster.lab
-    image = boot_image(lab.build, lab.folder / f"{name}.iso", name, agent_initrd(lab).read_bytes(), "console=ttyS0 quiet")
+    image = boot_image(lab.build, lab.folder / f"{name}.iso", name, agent_initrd(lab).read_bytes(), GUEST_CMDLINE)
     cluster.ask("volume", "create", name, "64M")
     with cluster.disk(name).open("r+b") as disk:
         disk.write(image.read_bytes())
