@@ -114,8 +114,11 @@ torture:
 #	make bench-xen [RUNS=3]		beside xl
 XEN_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-audit domus-dm domus-drbd domus-history domus-keep domus-guardd domus-setup domus-xen domus-xen-hotplug) \
 	$(B)/guest/vmlinux $(B)/guest/domu.img $(B)/guest/stamp
-.PHONY: xen-lab check-xen demo-xen bench-xen
+.PHONY: xen-image xen-lab check-xen demo-xen bench-xen
 IN_XEN_LAB = BUILD=$(abspath $(B)) VM_PROGRAMS='$(XEN_PROGRAMS)' RUNS=$(RUNS) $(PYTHON) -B
+xen-image:
+	@packaging/deps.sh install vm
+	@$(PYTHON) tests/lab/xenlab_image.py $(abspath $(B))/cache/xenlab
 xen-lab:
 	@packaging/deps.sh install vm
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS) $(XEN_PROGRAMS)
