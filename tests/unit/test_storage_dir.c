@@ -198,7 +198,8 @@ static void never_over_another(void **state)
 	mem_freep(&path);
 }
 
-/* Two nodes make a volume of one name at once: exactly one wins, and the file is whole. */
+/* Two nodes make a volume of one name at once: exactly one wins, and the file is whole. The other
+ * finds the name taken, or has lost its hidden file to the later one (work_alone in dir.sh). */
 static void two_at_once(void **state)
 {
 	struct fixture *f = *state;
@@ -213,7 +214,8 @@ static void two_at_once(void **state)
 	rb = storage_create(other, "files", "web1", 2 * MIB, on_done, &b, &b.err);
 	ra = answer(f->loop, ra, &a);
 	rb = b.done ? b.err.code : answer(f->loop, rb, &b);
-	assert_int_equal(ra + rb, -EEXIST);
+	assert_true((ra == 0) != (rb == 0));
+	assert_true(ra + rb == -EEXIST || ra + rb == -EIO);
 	assert_int_equal(count_files(f->dir), 1);
 	assert_int_equal(list(f, &a), 0);
 	assert_int_equal(a.infos[0].size, ra == 0 ? MIB : 2 * MIB);
