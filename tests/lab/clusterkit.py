@@ -53,17 +53,21 @@ class Cluster:
         """All nodes but these."""
         return [node for node in self.lab.nodes if node.name not in names]
 
-    def form(self) -> None:
-        """Makes one cluster of the lab's fresh nodes, with a power switch each and a pool."""
+    def form_empty(self) -> None:
+        """Makes one cluster of the lab's fresh nodes, with nothing set up."""
         for node in self.lab.nodes:
             wait_for(lambda: self.status(node).get("quorate"), SETTLE_S, f"{node.name}: no agent that is in a ring", 0.05)
         first, *rest = self.lab.nodes
         domus(first, "cluster", "init", NAME)
         for node in rest:
             domus(node, "cluster", "join")
+
+    def form(self) -> None:
+        """The same, with a power switch each and a pool."""
+        self.form_empty()
         for node in self.lab.nodes:
             self.set_fence(node.name)
-        domus(first, "pool", "create", "default", "/srv/domus")
+        domus(self.lab.nodes[0], "pool", "create", "default", "/srv/domus")
 
     def set_fence(self, name: str) -> None:
         """Gives a node its power switch."""

@@ -8,9 +8,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from clusterkit import NAME, Cluster
+from clusterkit import Cluster
 from datakit import Disks, bare_guest
-from labkit import domus, wait_for
+from labkit import wait_for
 
 PASSPHRASE = "correct horse battery"
 SECRET = "it's a \"secret\" # 1"
@@ -89,11 +89,7 @@ def lose_cluster(cluster: Cluster, keeps: tuple[str, ...]) -> None:
         shutil.rmtree(lab.folder / "srv" / name, ignore_errors=True)
         (aside / name).rename(lab.folder / "srv" / name)
     aside.rmdir()
-    for node in lab.nodes:
-        wait_for(lambda: cluster.status(node).get("quorate"), 30, "no agent that is in a ring", 0.05)
-    domus(lab.nodes[0], "cluster", "init", NAME)
-    for node in lab.nodes[1:]:
-        domus(node, "cluster", "join")
+    cluster.form_empty()
 
 
 def is_back(cluster: Cluster) -> bool:
