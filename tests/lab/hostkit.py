@@ -15,13 +15,11 @@ from hostswitch import Switch
 from installkit import make_key
 from labproc import LabError, wait_for
 from labtext import NETWORK, SWITCH_ADDRESS, address
-from vmlab import Machine, VmLab
+from vmlab import HARDWARE_CPU, KERNEL_ARGUMENTS, Machine, VmLab
 
 PATIENCE_S = 900        # a deadline for emulated processors of a busy host, not a measure
 NAS = 4
-# Without the flag "hypervisor" the guard takes the machine for a real one. Five levels of page tables slow an emulator down.
-CPU = "max,-hypervisor,-la57"
-KERNEL_ARGUMENTS = "console=ttyS0 quiet mitigations=off nokaslr tsc=reliable no_timer_check net.ifnames=0 cryptomgr.notests"
+HOST_ARGUMENTS = f"{KERNEL_ARGUMENTS} no_timer_check net.ifnames=0 cryptomgr.notests"
 INTERFACES = "etc/network/interfaces"
 LOOPBACK = "source /etc/network/interfaces.d/*\n\nauto lo\niface lo inet loopback\n\n"
 NETWORKD = "etc/systemd/network"
@@ -73,7 +71,7 @@ class Host(Machine):
 
     def command_line(self) -> list[str]:
         line = [word.replace("watchdog=reset", "watchdog=poweroff") for word in super().command_line() if word != "-no-reboot"]
-        line[line.index("-append") + 1] = f"{KERNEL_ARGUMENTS} vmlab={self.name}"
+        line[line.index("-append") + 1] = f"{HOST_ARGUMENTS} vmlab={self.name}"
         return [*self.lab.switch.enter(), *line]
 
     def start(self, script: str) -> int:
@@ -117,7 +115,8 @@ class Site(VmLab):
     machine = Host
 
     def __init__(self, build: Path, suite: str, repositories: dict[str, Path], vlan: bool = False) -> None:
-        super().__init__(build, suite, lun_mib=(), memory_mib=768, cpu=CPU, image=hostimage.get(build, suite, list(repositories.values())))
+        super().__init__(build, suite, lun_mib=(), memory_mib=768, cpu=HARDWARE_CPU,
+                         image=hostimage.get(build, suite, list(repositories.values())))
         files, self.programs = self.folder / "files", self.folder / "files.ext4"
         for name, place in repositories.items():
             shutil.copytree(place, files / name)

@@ -27,7 +27,7 @@ MEMORY_MIB = 384
 # Without features that are slow to emulate: with ERMS, memory is cleared and copied byte by byte.
 CPU = "max,-erms,-la57,-smap,-pku,-xsave,-avx,-avx2"
 HARDWARE_CPU = f"{CPU},-hypervisor"     # the guard takes such a machine for a real one
-KERNEL_ARGUMENTS = "console=ttyS0 quiet panic=-1 mitigations=off nokaslr norandmaps init_on_alloc=0 tsc=reliable"
+KERNEL_ARGUMENTS = "console=ttyS0 quiet mitigations=off nokaslr norandmaps init_on_alloc=0 tsc=reliable"
 BOOT_S = 180            # emulated processors of a busy host are slow; a deadline, not a measure
 COMMAND_S = 120
 POLL_S = 0.01           # at first, then more and more seldom: each question costs the node what it needs for its answer
@@ -126,7 +126,7 @@ class Machine:
                 "-accel", "tcg,thread=multi,tb-size=128", "-cpu", lab.cpu, "-m", str(lab.memory_mib), "-nodefaults", "-display", "none", "-no-reboot",
                 # An uncompressed kernel starts three seconds earlier.
                 "-kernel", f"{lab.image}/vmlinux", "-initrd", f"{lab.image}/initrd.img",
-                "-append", f"{KERNEL_ARGUMENTS} vmlab={self.name},{card}",
+                "-append", f"{KERNEL_ARGUMENTS} panic=-1 vmlab={self.name},{card}",
                 "-serial", f"file:{self.folder}/console.log",
                 "-drive", f"if=none,id=root,file={self.folder}/root.qcow2,format=qcow2,cache=unsafe", "-device", "virtio-blk-pci,drive=root",
                 "-netdev", lab.cable(self.number),
