@@ -136,6 +136,15 @@ def expect_no_complaint(host: Host) -> None:
                    "journalctl -qb -g 'lease\\shas run out' || :") == ""
 
 
+def migrate_after_boot(host: Host, target: Host) -> None:
+    """An agent starts before its shares are mounted. Until it sees the pool, the migration is refused; it never fails."""
+    def migrated() -> bool:
+        result = host.run(f"domus guest migrate web1 {target.name}", PATIENCE_S)
+        assert result.status == 0 or re.search("refused: .* pool default", result.err), result.err
+        return result.status == 0
+    wait_for(migrated, PATIENCE_S, f"{target.name} does not see the pool", 5)
+
+
 def test_the_manual_on_a_vlan(build):
     """One VLAN is on a bond. The bridges have to come back after a reboot.
 
@@ -216,7 +225,7 @@ def test_a_host_sends_its_guest_away_before_it_reboots(story):
     story.await_guard()
     assert other.domus("guest show web1")["node"] != owner.name and story.has_run_since(since)
     assert "Failed unmounting" not in owner.console()
-    other.sh(f"domus guest migrate web1 {owner.name}")
+    migrate_after_boot(other, owner)
     assert story.has_run_since(since)
 
 
@@ -236,7 +245,7 @@ def test_a_host_boots_before_its_nas(story):
         nas.send_signal(signal.SIGCONT)
     late.up(boot)
     story.await_guard()
-    wait_for(lambda: other.run(f"domus guest migrate web1 {late.name}").status == 0, PATIENCE_S, "the pool stays unusable", 5)
+    migrate_after_boot(other, late)
     assert story.has_run_since(since)
 
 
