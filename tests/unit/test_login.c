@@ -41,7 +41,7 @@ static void test_keys(void **state)
 
 static void test_passwords_and_names(void **state)
 {
-	struct login l = { 0 }, again = { 0 };
+	_cleanup_(login_free) struct login l = { 0 }, again = { 0 };
 
 	(void)state;
 	assert_int_equal(login_set_password(&l, "$6$ is mine\n\n", NULL), 0);
