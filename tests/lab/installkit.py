@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import select
 import shutil
 import socket
 import subprocess
@@ -65,6 +66,20 @@ def console(node: Node, name: str) -> socket.socket:
     connection.settimeout(BOOT_S)
     connection.connect(f"/proc/{process['pid']}/root{process['serial']}")
     return connection
+
+
+def wait_for_menu(node: Node, name: str) -> None:
+    """Waits until a UEFI guest shows the menu of boot_image(waits=True), and so has stopped reading its CD."""
+    seen = bytearray()
+
+    def is_shown() -> bool:
+        line.sendall(b"\x01")       # Ctrl-A redraws the entry, which may have appeared before we connected
+        while select.select([line], [], [], 0)[0] and (data := line.recv(4096)):
+            seen.extend(data)
+        return b"Press a key" in seen
+
+    with console(node, name) as line:
+        wait_for(is_shown, 120, "no boot menu", 0.5)
 
 
 def serve_dhcp(lab: Lab) -> None:

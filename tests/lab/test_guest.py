@@ -145,6 +145,17 @@ def test_a_guest_that_does_not_listen_is_ended(cluster: Cluster) -> None:
     ended(cluster)
 
 
+def test_reboot_now_replaces_a_hung_qemu(cluster: Cluster) -> None:
+    """A reset needs QEMU's answer; the remedy in domus-guest(5) does not."""
+    before = ready(cluster)
+    [(_, [pid])] = cluster.processes().items()
+    os.kill(pid, signal.SIGSTOP)
+    assert "does not answer" in refusal(lambda: cluster.ask("guest", "reset", "web1")).text
+    assert cluster.guest()["state"] == "running"
+    cluster.ask("guest", "reboot", "web1", "--now")
+    assert cluster.page().boot != before.boot
+
+
 def test_pause_and_resume(cluster: Cluster) -> None:
     """It stands still where it is, says so, refuses to be moved, and goes on as if nothing had been."""
     before = ready(cluster)

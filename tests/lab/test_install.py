@@ -10,7 +10,7 @@ from xml.etree import ElementTree
 
 import pytest
 
-from installkit import boot_image, console, make_drivers, make_iso, notes
+from installkit import boot_image, console, make_drivers, make_iso, notes, wait_for_menu
 from labkit import GUEST_CMDLINE, DomusFailed, Qmp, guest_address, wait_for
 from taskkit import open_tasks
 
@@ -206,9 +206,6 @@ def test_windows_with_drivers_and_a_prompt(cluster, build, iso, tmp_path):
         guest = cluster.guest("new")
         return guest["reason_kind"] == "guest.started" and guest["since_us"] != before and guest
 
-    def iso_is_read():
-        return any((guest.get("usage") or {}).get("disk_read_bytes") for guest in cluster.ask("top"))
-
     initrd = (iso.with_suffix(".tree") / "install.amd/initrd.gz").read_bytes()
     (tmp_path / "password").write_text("top <secret>\n")
     words = ("--media", boot_image(build, tmp_path / "win.iso", "WIN", initrd, GUEST_CMDLINE, waits=True), "--os", "win11", *SMALL,
@@ -222,7 +219,7 @@ def test_windows_with_drivers_and_a_prompt(cluster, build, iso, tmp_path):
     spec = install(cluster, *words, drivers, "--no-wait")["spec"]
     assert spec["hyperv"] and spec["guest_agent"] and spec["cdroms"][1]["volume"].startswith("virtio-win-")
     guest = wait_for(installer_runs, 60, "no installer")
-    wait_for(iso_is_read, 120, "the firmware has read nothing")
+    wait_for_menu(cluster.node(guest["node"]), "new")       # an earlier reset can deadlock QEMU: see domus-guest(5)
     for verb in (("reset",), ("reboot", "--now")):
         cluster.ask("guest", *verb, "new")
         guest = wait_for(lambda: installer_runs(guest["since_us"]), 60, "the installer does not start again")
