@@ -157,6 +157,10 @@ The timeout runs only while the guest holds the agent's port open. It therefore 
 It does affect a guest in which a program merely holds the port open. The timer restarts after a pause, a freeze, a migration, a snapshot, a backup or a save.
 It is suspended while the node has no quorum, and while another program on the host talks to the guest agent.
 
+*A hung QEMU* is not a crash by itself, because it may be waiting for storage. The guest is still shown as running, and commands fail with "QEMU does not answer". If the storage works, run *domus guest reboot* _NAME_ *--now*.
+
+QEMU can deadlock if a guest is reset or paused while UEFI or its boot loader reads a CD; version 7.2 does. Migrations, snapshots and backups can trigger the same bug. Wait until the boot menu or the operating system appears.
+
 # CHANGES AND HOT-PLUG
 
 The ledger (the replicated cluster database) keeps two definitions of a running guest. The active one also applies after a migration; the pending one applies from the next start. *guest show* lists the differences.
