@@ -3,6 +3,7 @@
 #include "cluster/corosync_links.h"
 
 #include "base/mem.h"
+#include "sigchld.h"
 
 #include <corosync/cfg.h>
 
@@ -21,6 +22,7 @@ static void add(const struct corosync_cfg_node_status_v1 *status, bool own, bool
 
 void corosync_links_read(bool own, uint32_t peer, struct hosts *ret)
 {
+	SIGCHLD_BLOCKED_IN_SCOPE;
 	struct corosync_cfg_node_status_v1 status = { 0 };
 	corosync_cfg_callbacks_t none = { 0 };
 	corosync_cfg_handle_t h;

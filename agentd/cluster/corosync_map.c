@@ -2,6 +2,8 @@
  * Reading corosync's configuration map. */
 #include "cluster/corosync_map.h"
 
+#include "sigchld.h"
+
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
 #include <stdbool.h>
@@ -115,6 +117,7 @@ static bool read_refused(struct corosync_map *m, cmap_handle_t h)
 
 bool corosync_map_read(struct corosync_map *m)
 {
+	SIGCHLD_BLOCKED_IN_SCOPE;
 	cmap_handle_t h;
 
 	m->known = false;
@@ -259,6 +262,7 @@ static void read_list(cmap_handle_t h, struct corosync_settings *ret)
 /* In force is what totem has made of the file: it tells so under runtime.config. */
 void corosync_map_settings(struct corosync_settings *ret)
 {
+	SIGCHLD_BLOCKED_IN_SCOPE;
 	struct corosync_settings s = { 0 };
 	char provider[32], mode[16];
 	cmap_handle_t h;

@@ -10,6 +10,7 @@ import shutil
 import signal
 import sqlite3
 import subprocess
+import threading
 import time
 from pathlib import Path
 from typing import Callable, Iterator, NamedTuple
@@ -90,6 +91,26 @@ def test_coming_and_going(make_lab: Callable[..., Lab]) -> None:
     cluster.wait_node("n2", "lost")
     domus(one, "node", "remove", "n2", "--yes")
     assert voters(one) == [("n1", False), ("n3", True)]
+
+
+def test_children_that_end_do_not_hide_corosync(cluster: Cluster) -> None:
+    """A signal makes libqb give up a connection that it is opening."""
+    def send_signals() -> None:
+        while not done.wait(0.0005):
+            os.kill(agent, signal.SIGCHLD)
+
+    node, done = cluster.node("n1"), threading.Event()
+    agent, token_ms = node.daemon_pid("agent"), domus(node, "cluster", "timing")["token_ms"]
+    domus(node, "fence", "test", "n2")      # the first fence agent brings the handler
+    caught = int(Path(f"/proc/{agent}/status").read_text().split("SigCgt:")[1].split()[0], 16)
+    assert token_ms and caught >> (signal.SIGCHLD - 1) & 1
+    sender = threading.Thread(target=send_signals)
+    sender.start()
+    try:
+        assert [domus(node, "cluster", "timing")["token_ms"] for _ in range(20)] == [token_ms] * 20
+    finally:
+        done.set()
+        sender.join()
 
 
 def test_a_silent_agent(cluster: Cluster) -> None:
