@@ -76,7 +76,7 @@ def main(steps: int, seed: int, labs: int, left_out: list[str]) -> int:
     rules = [name for name in RULES if name not in left_out]
     with ProcessPoolExecutor(labs) as pool:
         shares = [pool.submit(play_share, math.ceil(steps / labs), seed + number, rules) for number in range(labs)]
-    tallies, outcomes = zip(*(share.result() for share in shares))
+        tallies, outcomes = zip(*(share.result() for share in shares))
     found = {"data.steps": (sum(tally.steps for tally in tallies), "steps")}
     print(f"{found['data.steps'][0]} steps; with an effect: {dict(sorted(sum((tally.done for tally in tallies), Counter()).items()))}")
     if "failed" not in outcomes or "lost" in outcomes:
