@@ -34,7 +34,7 @@ uint32_t backup_node(const struct model *m, const struct guest *g);
 /*
  * Writes what this cluster claims in the directory @path, for shelf/retention.h:
  *
- *	{cluster, cluster_id, now_us, adopted_us, guests: {UUID: {name, inherited, former: [name],
+ *	{cluster, cluster_id, now_us, adopted_us, guests: {UUID: {name, inherited, last, former: [name],
  *	 schedules: [{job, keep_last, hourly, daily, weekly, monthly, tz}]}}}
  *
  * @only NULL: of all guests.

@@ -171,6 +171,7 @@ static void claim_json(const struct model *m, const struct guest *g, const char 
 	jsonw_kv_str(j, "name", g->name);
 	if (b) {
 		jsonw_kv_bool(j, "inherited", b->inherited || (m->level < 9 && b->due_us));
+		jsonw_kv_str(j, "last", b->last);
 		backup_former_json(b, j);
 		schedules_json(m, b, path, j);
 	}

@@ -109,7 +109,7 @@ restore web1 --only disk1          restores one disk of the stopped web1
 restore web1 --only disk1 --as v   restores the disk as the volume v
 ```
 
-Without _ID_, or with *latest*, the newest backup is used. If that is known to be damaged, is missing or belongs to another guest of the same name, the restore stops and names an older one. A renamed guest is restored by its current name. If a deleted guest is restored under an old name, a warning names its newest backup. *backup list* then shows its later backups only under the later name; an _ID_ finds them.
+Without _ID_, or with *latest*, the newest backup is used. If that is known to be damaged, is missing or belongs to another guest of the same name, the restore stops and names an older one. A renamed guest is restored by its current name. If a deleted guest is restored under an old name, a warning names its newest backup. After its next backup, *backup list* _NAME_ may omit those under the later name; an _ID_ finds them.
 
 A restore prints its plan first: what becomes of each volume, and what changes in the definition. On a terminal it asks for confirmation, and *--dry-run* stops there. It copies the files into new volumes, in their old pools or in *--pool*. It verifies them meanwhile, or with *--in* _PATH_ beforehand; if one is damaged, no new volume stays. One last step renames the new volumes to the original names, and restores the guest's definition and facts (tags). An interruption before that leaves the guest unchanged.
 

@@ -115,12 +115,11 @@ static const char *uuid_named(const json_t *guests, const char *name)
 	return NULL;
 }
 
-static bool has_uuid(const json_t *list, const char *uuid)
+static bool has_last(const json_t *list, const json_t *claim)
 {
-	for (size_t i = 0; i < json_array_size(list); i++)
-		if (!strcmp(catalog_uuid(json_array_get(list, i)), uuid))
-			return true;
-	return false;
+	const char *last = jsonr_str(claim, "last");
+
+	return *last && shelf_find(list, "id", last);
 }
 
 /* Adds those directories of the key former of @source that are not in @seen yet. */
@@ -139,7 +138,10 @@ static void add_former(int root, const json_t *source, const char *uuid, json_t 
 	}
 }
 
-/* The ledger lacks the names from before level 9, a deletion or a former cluster. Backups may have them. */
+/*
+ * The ledger lacks the names from before level 9, a deletion or a former cluster. A backup has the
+ * earlier ones, but not the later. So unless the newest backup turns up, it may be anywhere.
+ */
 static void add_guest(int root, const char *guest, const json_t *guests, json_t *all)
 {
 	json_auto_t *seen = json_pack("{s:b}", guest, 1);
@@ -154,9 +156,29 @@ static void add_guest(int root, const char *guest, const json_t *guests, json_t 
 	json_array_foreach(all, i, backup) /* it grows meanwhile */
 		if (!strcmp(catalog_uuid(backup), uuid))
 			add_former(root, backup, uuid, seen, all);
-	if (!has_uuid(all, uuid))
+	if (!has_last(all, jsonr_object(guests, uuid)))
 		add_all(root, uuid, seen, all);
 	catalog_sort(all);
+}
+
+/* Another guest may have taken the name of their directory. */
+static void unmark_own(json_t *list, const char *guest)
+{
+	json_t *backup;
+	size_t i;
+
+	json_array_foreach(list, i, backup)
+		if (!strcmp(jsonr_str(backup, "owner"), guest))
+			json_object_del(backup, "namesake");
+}
+
+json_t *catalog_of(int root, const char *uuid)
+{
+	json_t *all = json_array();
+
+	add_all(root, uuid, NULL, all);
+	catalog_sort(all);
+	return all;
 }
 
 json_t *catalog_read(int root, const char *guest, const json_t *claims)
@@ -168,5 +190,7 @@ json_t *catalog_read(int root, const char *guest, const json_t *claims)
 	else
 		add_all(root, NULL, NULL, all);
 	retention_judge(all, claims, time(NULL) * US_PER_S);
+	if (guest)
+		unmark_own(all, guest);
 	return all;
 }

@@ -13,9 +13,15 @@
  *	problem    only if it cannot be restored, as far as sizes and earlier verifications tell
  *
  * and those of retention.h. With a @guest it holds what lies under that name, and that guest's
- * backups under its former names. @claims may be NULL.
+ * backups under its former names, always including the newest; none of its own is a namesake's.
+ * @claims may be NULL.
  */
 json_t *catalog_read(int root, const char *guest, const json_t *claims);
+/*
+ * A new array of one guest's backups under any name, the newest first, without the keys of
+ * retention.h. It reads every manifest in @root.
+ */
+json_t *catalog_of(int root, const char *uuid);
 
 /* The uuid of a manifest's guest, or "". Borrowed. */
 const char *catalog_uuid(const json_t *backup);

@@ -275,6 +275,7 @@ static int delete (const struct work *w)
 	const json_t *backup = find_named(w, all);
 	const char *full = jsonr_str(backup, "full");
 	struct name_list deleted = { 0 };
+	json_auto_t *own = NULL;
 
 	if (!backup)
 		return -ENOENT;
@@ -282,9 +283,10 @@ static int delete (const struct work *w)
 		return err_set(w->err, -EINVAL,
 			       "%s is incremental, and can be deleted only with backup %s",
 			       jsonr_str(backup, "id"), full);
+	own = *catalog_uuid(backup) ? catalog_of(w->root, catalog_uuid(backup)) : json_incref(all);
 	if (delete_chain(w, all, backup, &deleted, w->err) < 0)
 		return -EIO;
-	name_newest(w, all, backup);
+	name_newest(w, own, backup);
 	set_text(w, "text", SAY("deleted ", names_line(&deleted).text, " in ", w->path));
 	return 0;
 }

@@ -36,7 +36,7 @@ COMMANDS = {
     "days_of_audit": "audit --since 2d", "backups": "backup list", "guest_backups": "backup list g1", "no_backups": "backup list g200",
     "verify": "backup verify g1", "restore_plan": "backup restore g0 --dry-run", "backup": "backup create g250",
     "api_guests": "GET /guests", "api_page": "GET /guests?limit=50", "api_guest": "GET /guests/g1", "api_audit": "GET /audit",
-    "api_tasks": "GET /tasks", "api_backups": "GET /backups?guest=g1",
+    "api_tasks": "GET /tasks", "api_backups": "GET /backups?guest=g1", "unknown_backups": "backup list g2",
 }
 
 
@@ -73,6 +73,8 @@ def grow(cluster: Cluster, repository: Path, before: int, size: int) -> None:
     client(cluster.lab.nodes[0], "fill", 300 * before, 300 * size)
     cluster.ask("backup", "create", "g0")
     copy_backups(repository, range(10 * before + 1, 10 * size + 1))
+    if not before:
+        cluster.ask("backup", "create", "g1")       # the ledger knows g1's newest backup, as usual, but none of g2
     for number in range(6 * before, 6 * size):
         cluster.ask("job", "create", f"j{number}", "-", stdin="#!/bin/sh\n")
     for number in range(10 * before, 10 * size):

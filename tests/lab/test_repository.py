@@ -85,6 +85,30 @@ def test_an_id_finds_a_backup_under_a_forgotten_name(cluster, nas):
     assert "has no backup" in refusal(lambda: cluster.ask("backup", "delete", "unrelated", old)).text
 
 
+def test_the_newest_backup_is_found_under_a_forgotten_name(cluster, nas):
+    def chosen():
+        return {cluster.ask("backup", "restore", "early", *place, "--dry-run")["id"] for place in ((), ("--in", "/srv/nas"))}
+
+    make(cluster, "early")
+    cluster.ask("backup", "create", "early", "--to", "nas")
+    Disks(cluster).write("early", "newer")
+    cluster.ask("guest", "rename", "early", "late")
+    cluster.ask("backup", "create", "late")
+    new, old = ids(cluster, "late")
+    cluster.ask("guest", "delete", "late", "--disks", "--yes")
+    cluster.ask("backup", "restore", "early", old)
+    assert chosen() == {new} and ids(cluster, "early") == [new, old]
+    make(cluster, "late")
+    assert chosen() == {new}
+
+    cluster.ask("backup", "create", "early", "--to", "nas", "--full")
+    [newest] = chosen()
+    assert newest > new
+    cluster.ask("backup", "delete", "early", newest)
+    cluster.ask("backup", "restore", "early")
+    assert Disks(cluster).read("early") == "newer"
+
+
 def test_a_restore_gives_the_same_guest_back(cluster, nas):
     disks = Disks(cluster)
     make(cluster, "same", nics=[{"bridge": "br0"}], firmware="uefi", tpm=True)
