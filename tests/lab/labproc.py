@@ -58,6 +58,12 @@ def is_fork(pid: int) -> bool:
     return bool(fields) and bool(int(fields[6]) & PF_FORKNOEXEC)
 
 
+def catches(pid: int, number: signal.Signals) -> bool:
+    """True if the process has a handler for that signal."""
+    caught = Path(f"/proc/{pid}/status").read_text().split("SigCgt:")[1].split()[0]
+    return bool(int(caught, 16) >> (number - 1) & 1)
+
+
 def is_stopped(pid: int) -> bool:
     """True for what has ended or is stopped. A frozen process sleeps on with its SIGSTOP, and takes it at the thaw."""
     try:

@@ -20,6 +20,7 @@ import pytest
 from clusterkit import NOT_QUORATE, REFUSED, UNKNOWN, Cluster, keeps, refusal
 from labcore import SOURCE
 from labkit import Lab, Node, answer, domus, lost_acknowledged, read_counter, wait_for
+from labproc import catches
 
 PYTHON = "/usr/bin/python3"
 # Where an SQLite file says whose it is and in which format (big-endian numbers).
@@ -102,8 +103,7 @@ def test_children_that_end_do_not_hide_corosync(cluster: Cluster) -> None:
     node, done = cluster.node("n1"), threading.Event()
     agent, token_ms = node.daemon_pid("agent"), domus(node, "cluster", "timing")["token_ms"]
     domus(node, "fence", "test", "n2")      # the first fence agent brings the handler
-    caught = int(Path(f"/proc/{agent}/status").read_text().split("SigCgt:")[1].split()[0], 16)
-    assert token_ms and caught >> (signal.SIGCHLD - 1) & 1
+    assert token_ms and catches(agent, signal.SIGCHLD)
     sender = threading.Thread(target=send_signals)
     sender.start()
     try:

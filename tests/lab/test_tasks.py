@@ -8,12 +8,12 @@ import os
 import pty
 import re
 import signal
-from pathlib import Path
 
 import pytest
 
 from clusterkit import REFUSED, refusal
 from labkit import domus, wait_for
+from labproc import catches
 from taskkit import await_none, begin, belongings, disconnect, held, open_tasks, strike, workers
 
 
@@ -87,15 +87,10 @@ def test_a_task_that_loses_its_connection_is_named(cluster, gold):
     assert belongings(cluster) == before
 
 
-def catches_ctrl_c(process):
-    caught = re.search(r"^SigCgt:\s(\w+)", Path(f"/proc/{process.pid}/status").read_text(), re.M)[1]
-    return int(caught, 16) & 1 << (signal.SIGINT - 1)
-
-
 @pytest.mark.parametrize("command, code", [("volume clone {} twin", "unknown"), ("backup create gold --to /srv/domus", "failed")])
 def test_ctrl_c_in_a_wait_is_an_error_in_json(cluster, gold, command, code):
     with held(gold), begin(cluster.node("n1"), *command.format(gold.stem).split(), "--json") as waiting:
-        wait_for(lambda: open_tasks(cluster) and catches_ctrl_c(waiting), 30, "it does not wait", 0.02)
+        wait_for(lambda: open_tasks(cluster) and catches(waiting.pid, signal.SIGINT), 30, "it does not wait", 0.02)
         waiting.send_signal(signal.SIGINT)
         output = waiting.communicate(timeout=30)[0]
     assert (waiting.returncode, json.loads(output)["error"]["code"]) == (-signal.SIGINT, code)
