@@ -46,7 +46,7 @@ A backup is incremental, based on the guest's previous backup in that repository
 
 After a stop or a crash, for a stopped guest, and under Xen, Domus verifies the previous backup and reads the whole disk. It stores the blocks of 64 KiB whose checksums differ from the previous backup's. This also finds changes that were made outside Domus. It takes up to 416 MiB of the host's memory for each TiB of data.
 
-A disk is copied in full when it is new or has grown, after the guest was renamed, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Without a bitmap it is also copied in full if the previous backup belongs to another guest or cluster, or if its chain is from an earlier release or damaged. Zeroes and holes take no space. Use *--full* for a backup that must not depend on older ones.
+A disk is copied in full when it is new or has grown, when the guest has a new name, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Without a bitmap it is also copied in full if the previous backup belongs to another guest or cluster, or if its chain is from an earlier release or damaged. Zeroes and holes take no space. Use *--full* for a backup that must not depend on older ones.
 
 *backup delete* deletes a backup with the incremental ones up to the guest's next stop; these name it in their key *full*. Later backups stay usable. The files that they need stay too, so space is freed only when the rest of the chain is deleted. To free it now, create a backup with *--full*, and delete all before it.
 
@@ -109,7 +109,9 @@ restore web1 --only disk1          restores one disk of the stopped web1
 restore web1 --only disk1 --as v   restores the disk as the volume v
 ```
 
-Without _ID_, or with *latest*, the newest backup is used. If that is known to be damaged, is missing or belongs to another guest of the same name, the restore stops and names an older one. A renamed guest is restored by its current name. If a deleted guest is restored under an old name, a warning names its newest backup. After its next backup, *backup list* _NAME_ may omit those under the later name; an _ID_ finds them.
+Without _ID_, or with *latest*, the newest backup is used. If that is known to be damaged, is missing or belongs to another guest of the same name, the restore stops and names an older one.
+
+A renamed guest is restored by its current name. A backup keeps the name that its guest had then, and a deleted guest is found only by that name: if it was renamed after its last backup, its last name finds nothing, or an earlier guest of that name. An old name stands for the newest backup under that name, and a warning names a newer one in any repository that is searched. Once a guest is restored under an old name and backed up again, *backup list* _NAME_ may omit those under the later name; an _ID_ finds them.
 
 A restore prints its plan first: what becomes of each volume, and what changes in the definition. On a terminal it asks for confirmation, and *--dry-run* stops there. It copies the files into new volumes, in their old pools or in *--pool*. It verifies them meanwhile, or with *--in* _PATH_ beforehand; if one is damaged, no new volume stays. One last step renames the new volumes to the original names, and restores the guest's definition and facts (tags). An interruption before that leaves the guest unchanged.
 

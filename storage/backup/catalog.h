@@ -12,9 +12,9 @@
  *	directory  the subdirectory that holds it
  *	problem    only if it cannot be restored, as far as sizes and earlier verifications tell
  *
- * and those of retention.h. With a @guest it holds what lies under that name, and that guest's
- * backups under its former names, always including the newest; none of its own is a namesake's.
- * @claims may be NULL.
+ * and those of retention.h. With a @guest it holds what lies under that name. If @claims has that
+ * guest, it also holds its backups under former names, always including the newest, and none of its
+ * own is a namesake's. @claims may be NULL.
  */
 json_t *catalog_read(int root, const char *guest, const json_t *claims);
 /*

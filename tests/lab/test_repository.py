@@ -74,8 +74,8 @@ def test_an_id_finds_a_backup_under_a_forgotten_name(cluster, nas):
     cluster.ask("guest", "delete", "married", "--disks", "--yes")
     assert cluster.ask("backup", "restore", "married", old, "--dry-run")["id"] == old
     assert f"under the name married; the newest is {new}" in say(cluster, "backup", "restore", "maiden").stderr
-    assert f"restore maiden {new}" in refusal(lambda: cluster.ask("backup", "restore", "married")).text
-    cluster.ask("backup", "restore", "maiden", new)
+    assert "restore maiden latest" in refusal(lambda: cluster.ask("backup", "restore", "married")).text
+    cluster.ask("backup", "restore", "maiden", "latest")
     assert Disks(cluster).read("maiden") == "later"
     cluster.ask("guest", "rename", "maiden", "again")
     assert "backups" not in cluster.guest("again")
@@ -107,6 +107,50 @@ def test_the_newest_backup_is_found_under_a_forgotten_name(cluster, nas):
     cluster.ask("backup", "delete", "early", newest)
     cluster.ask("backup", "restore", "early")
     assert Disks(cluster).read("early") == "newer"
+
+
+@pytest.fixture
+def second_repository(cluster, nas):
+    directory = create_repository(cluster, "usb", passphrase=False)
+    yield directory
+    cluster.ask("repository", "delete", "usb")
+
+
+def test_an_old_name_leads_to_the_newest_backup(cluster, second_repository):
+    def check_warnings():
+        for verb, *words in (("show",), ("verify",), ("restore", "--dry-run"), ("restore", "--dry-run", "--as", "copy"),
+                             ("restore", "--dry-run", "--only", "disk0", "--as", "copy")):
+            assert f"under the name frog; the newest is {new}" in say(cluster, "backup", verb, "tadpole", *words).stderr
+
+    make(cluster, "tadpole")
+    cluster.ask("backup", "create", "tadpole", "--to", "nas")
+    cluster.ask("guest", "rename", "tadpole", "frog")
+    cluster.ask("backup", "create", "frog", "--to", "usb")
+    new, old = ids(cluster, "frog")
+    check_warnings()
+    assert "`domus backup restore frog latest`" in say(cluster, "backup", "restore", "tadpole").stderr
+    cluster.ask("guest", "delete", "frog", "--disks", "--yes")
+    check_warnings()
+    assert "newer" not in say(cluster, "backup", "restore", "frog", "--dry-run").stderr
+    (second_repository / "frog" / new / "disk0.qcow2").unlink()
+    assert f"the older {old}" in refusal(lambda: cluster.ask("backup", "restore", "frog")).text
+
+
+def test_backups_after_a_swap_of_names(cluster, nas):
+    make(cluster, "port")
+    make(cluster, "starboard")
+    cluster.ask("backup", "create", "port", "--to", "nas")
+    cluster.ask("backup", "create", "port", "--full")
+    new, old = ids(cluster, "port")
+    cluster.ask("guest", "rename", "port", "spare")
+    cluster.ask("guest", "rename", "starboard", "port")
+    _, *advice = say(cluster, "guest", "rename", "spare", "starboard").stderr.split("`")[1].split()
+    assert [backup["id"] for backup in cluster.ask(*advice)] == [new, old]
+    assert "another guest" in refusal(lambda: cluster.ask("backup", "delete", "port", "latest")).text
+    assert "of starboard" in say(cluster, "backup", "delete", "port", old).stdout
+    assert ids(cluster, "starboard") == [new]
+    assert "backup" not in say(cluster, "guest", "undefine", "port").stderr
+    assert f"newest backup, {new}," in say(cluster, "guest", "delete", "starboard").stderr
 
 
 def test_a_restore_gives_the_same_guest_back(cluster, nas):

@@ -33,10 +33,6 @@ void backup_view_begin(struct cli *cli, struct backup_view *view);
 void backup_view_clear(struct backup_view *view);
 /* The path of the file of one of the disks of @backup, as a new string. */
 char *backup_disk_path(const json_t *backup, const json_t *disk);
-/* Gathers the backups of the first argument, by --in, and chooses @id. NULL or "latest": the guest's newest. */
-int backup_choose(struct cli *cli, const char *id, struct backup_view *ret);
-/* The second argument, or NULL if there is none or it is "latest". */
-const char *backup_id_given(const struct cli *cli);
 
 /*
  * Runs @action of shelf/request.h with the keys of @request, which is taken over, in the place of @backup.
@@ -48,6 +44,16 @@ int backup_act(struct cli *cli, const struct backup_view *view, const json_t *ba
 int backup_task(struct cli *cli, enum method method, json_t *params, struct buf *ret_text);
 /* Reads all files that the chosen backup needs, or unless NULL those of @disk, and compares their sums. */
 int backup_check(struct cli *cli, const struct backup_view *view, const char *disk);
+
+/* backup_choose.c */
+/*
+ * Gathers the backups of the first argument, by --in, and chooses @id. NULL or "latest": the guest's
+ * newest. If that guest was renamed or deleted, it is the newest under this name, and a warning
+ * names a newer one.
+ */
+int backup_choose(struct cli *cli, const char *id, struct backup_view *ret);
+/* The second argument, or NULL if there is none or it is "latest". */
+const char *backup_id_given(const struct cli *cli);
 
 /* backup_list.c */
 /* Prints @result with --json, and says true. */

@@ -226,69 +226,6 @@ int backup_gather(struct cli *cli, const char *guest, const char *in, struct bac
 	return in ? gather_in(cli, guest, in, view) : gather_everywhere(cli, guest, view);
 }
 
-const char *backup_id_given(const struct cli *cli)
-{
-	return cli->n_args > 1 && strcmp(cli->args[1], "latest") != 0 ? cli->args[1] : NULL;
-}
-
-/* A namesake's backup is chosen only if the guest has none. */
-static json_t *newest(const json_t *list)
-{
-	json_t *backup;
-	size_t i;
-
-	json_array_foreach(list, i, backup)
-		if (!cli_bool(backup, "namesake"))
-			return backup;
-	return json_array_get(list, 0);
-}
-
-static bool is_of_named_guest(const struct cli *cli, const struct backup_view *view,
-			      const json_t *backup)
-{
-	const char *uuid = catalog_uuid(newest(view->list));
-
-	if (view->guest)
-		return !strcmp(cli_str(backup, "owner"), cli->args[0]);
-	return *uuid && !strcmp(catalog_uuid(backup), uuid);
-}
-
-/* Nobody knows all names of a guest that is deleted, or was restored under an old one. */
-static void add_from_all_directories(struct cli *cli, struct backup_view *view)
-{
-	_cleanup_(backup_view_clear) struct backup_view all = { 0 };
-	json_t *backup;
-	size_t i;
-
-	backup_gather(cli, NULL, cli->options[OPT_IN], &all);
-	json_array_foreach(all.list, i, backup)
-		if (is_of_named_guest(cli, view, backup) &&
-		    !cli_member(view->list, "id", cli_str(backup, "id")))
-			json_array_append(view->list, backup);
-	catalog_sort(view->list);
-}
-
-int backup_choose(struct cli *cli, const char *id, struct backup_view *view)
-{
-	int ret = backup_gather(cli, cli->args[0], cli->options[OPT_IN], view);
-	bool is_named = id && strcmp(id, "latest") != 0;
-
-	if (ret)
-		return ret;
-	if (is_named && !cli_member(view->list, "id", id))
-		add_from_all_directories(cli, view);
-	view->chosen = is_named ? cli_member(view->list, "id", id) : newest(view->list);
-	if (!view->chosen)
-		return cli_error(
-			cli, EXIT_REFUSED, "backup %s: %s has no %s%s; see `domus backup list`",
-			cli->verb->name, cli->args[0], id ? "backup " : "backups", id ?: "");
-	if (cli_bool(view->chosen, "damaged") && cli->verb->run != backup_delete)
-		return cli_error(cli, 1, "backup %s: %s/%s/%s: %s", cli->verb->name,
-				 cli_str(view->chosen, "place"), cli_str(view->chosen, "directory"),
-				 cli_str(view->chosen, "id"), cli_str(view->chosen, "problem"));
-	return 0;
-}
-
 static enum verdict task_look(struct follow *f, const struct reply *r, struct buf *text)
 {
 	if (made_interrupted()) {

@@ -184,7 +184,7 @@ static void say_deleted(struct cli *cli, const struct backup_view *view)
 			continue;
 		if (!strcmp(cli_str(other, "full"), full))
 			cli_say(cli, "deleted backup %s of %s", cli_str(other, "id"),
-				cli_str(other, "directory"));
+				cli_str(other, *cli_str(other, "owner") ? "owner" : "directory"));
 		else if (!strcmp(cli_str(parent, "full"), full))
 			dependent = cli_str(other, "id");
 	}
@@ -201,6 +201,11 @@ int backup_delete(struct cli *cli)
 
 	if (ret)
 		return ret;
+	if (!backup_id_given(cli) && cli_bool(backup, "namesake"))
+		return cli_error(cli, EXIT_REFUSED,
+				 "backup delete: %s belongs to another guest that was called %s; "
+				 "to delete it anyway, name that ID",
+				 cli_str(backup, "id"), cli->args[0]);
 	if (has_full(&view))
 		return cli_error(
 			cli, EXIT_REFUSED,

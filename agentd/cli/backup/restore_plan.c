@@ -29,13 +29,15 @@ static const char *id_of(const json_t *backup)
 
 static const json_t *newest_sound(const struct restore *r)
 {
-	const json_t *backup;
+	const json_t *backup, *newest = NULL;
 	size_t i;
 
 	json_array_foreach(r->view.list, i, backup)
-		if (!*cli_str(backup, "problem") && !cli_bool(backup, "namesake"))
-			return backup;
-	return NULL;
+		if (!*cli_str(backup, "problem") && !cli_bool(backup, "namesake") &&
+		    !strcmp(catalog_uuid(backup), catalog_uuid(r->view.chosen)) &&
+		    strcmp(id_of(backup), id_of(newest)) > 0)
+			newest = backup;
+	return newest;
 }
 
 static int stop_at_newer(const struct restore *r, int code, const char *why)
@@ -96,30 +98,6 @@ static void name_others(const struct restore *r)
 	}
 }
 
-/* A deleted guest may have been renamed after the chosen backup. */
-static void name_later(const struct restore *r)
-{
-	_cleanup_(backup_view_clear) struct backup_view all = {
-		.list = json_array(),
-		.repositories = json_incref(r->view.repositories),
-		.direct = r->view.direct,
-	};
-	const json_t *chosen = r->view.chosen, *other, *newest = chosen;
-	size_t i;
-
-	if (backup_id_given(r->cli) || *cli_str(chosen, "owner"))
-		return;
-	backup_add_place(r->cli, NULL, cli_str(chosen, "place"), &all, NULL);
-	json_array_foreach(all.list, i, other)
-		if (!strcmp(catalog_uuid(other), catalog_uuid(chosen)) &&
-		    strcmp(id_of(other), id_of(newest)) > 0)
-			newest = other;
-	if (newest != chosen)
-		cli_error(r->cli, 0,
-			  "this guest has newer backups under the name %s; the newest is %s",
-			  cli_str(newest, "directory"), id_of(newest));
-}
-
 static int check_owner(const struct restore *r)
 {
 	const char *owner = cli_str(r->view.chosen, "owner");
@@ -135,7 +113,7 @@ static int check_owner(const struct restore *r)
 		return cli_error(cli, EXIT_REFUSED,
 				 "backup restore: that guest is called %s now; run `domus backup "
 				 "restore %s %s`, or restore beside it with --as",
-				 owner, owner, id_of(r->view.chosen));
+				 owner, owner, backup_id_given(cli) ?: "latest");
 	if (old && strcmp(cli_str(old, "uuid"), catalog_uuid(r->view.chosen)) != 0)
 		return cli_error(
 			cli, EXIT_REFUSED,
@@ -399,10 +377,11 @@ int restore_plan(struct restore *r)
 	json_auto_t *restored = json_object();
 	int ret = check_newest(r) ?: fetch_cluster(r);
 
-	if (ret || only_volume)
-		return ret ?: plan_disks(r, restored);
+	if (ret)
+		return ret;
 	name_others(r);
-	name_later(r);
+	if (only_volume)
+		return plan_disks(r, restored);
 	cli_try(r->cli, METHOD_GUEST_SHOW, json_pack("{s:s}", "name", r->name), &r->old);
 	ret = check_owner(r) ?: check_state(r);
 	if (ret)

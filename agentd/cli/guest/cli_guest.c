@@ -353,7 +353,7 @@ static int run_rename(struct cli *cli)
 	if (ret == 0)
 		warn_of_lost_jobs(cli, before.result, cli->args[1]);
 	if (ret == 0 && *place)
-		cli_error(cli, 0, "its backups keep the old name; see `domus backup list %s --in %s`", cli->args[0], place);
+		cli_error(cli, 0, "its backups keep the old name; see `domus backup list %s --in %s`", cli->args[1], place);
 	return ret;
 }
 

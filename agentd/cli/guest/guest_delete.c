@@ -106,6 +106,18 @@ static void name_memory(struct cli *cli, const json_t *guest)
 			  cli_str(kept, "snapshot"), cli->args[0]);
 }
 
+/* The ledger forgets the guest's former names with it. */
+static void name_backup(struct cli *cli, const json_t *guest)
+{
+	const json_t *backups = json_object_get(guest, "backups");
+
+	if (*cli_str(backups, "last") && json_array_size(json_object_get(backups, "former")))
+		cli_error(cli, 0,
+			  "%s was once renamed; to restore it, use the name of its newest backup, "
+			  "%s, in `domus backup list --in %s`",
+			  cli->args[0], cli_str(backups, "last"), cli_str(backups, "last_in"));
+}
+
 int guest_undefine(struct cli *cli)
 {
 	_cleanup_(reply_clear) struct reply before = { 0 };
@@ -117,9 +129,11 @@ int guest_undefine(struct cli *cli)
 	ret = ret
 		      ?: cli_order(cli, METHOD_GUEST_UNDEFINE, cli_forced(cli, json_incref(params)),
 				   done);
-	if (ret == 0)
-		name_memory(cli, before.result);
-	return ret;
+	if (ret)
+		return ret;
+	name_memory(cli, before.result);
+	name_backup(cli, before.result);
+	return 0;
 }
 
 static int delete_all(struct cli *cli, const json_t *guest, const made_volumes *own,
@@ -130,8 +144,10 @@ static int delete_all(struct cli *cli, const json_t *guest, const made_volumes *
 			       cli_forced(cli, json_pack("{s:s}", "name", cli->args[0])), &r);
 	int ret = refused;
 
-	if (!refused)
+	if (!refused) {
 		name_memory(cli, guest);
+		name_backup(cli, guest);
+	}
 	for (size_t i = 0; !refused && i < own->n; i++)
 		ret = volume_delete(cli, &own->v[i]) ?: ret;
 	if (ret && !refused)
