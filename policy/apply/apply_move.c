@@ -254,6 +254,10 @@ void move_sent(struct model *m, struct guest *g, const struct operation *op,
 	       const struct command *c)
 {
 	(void)op;
+	if (m->level >= 9 && g->move.failed[0]) { /* the target has ended meanwhile */
+		cancel_sending(m, g, notice_load(g->move.failed));
+		return;
+	}
 	g->move.sent = true;
 	g->move.downtime_ms = c->downtime_ms;
 	g->move.total_ms = c->total_ms;
@@ -359,10 +363,21 @@ int apply_report_loaded(struct model *m, const struct command *c, struct err *re
 	return 0;
 }
 
-/* The target's QEMU has objected to the stream, so the source will report too. It alone knows whether it gave up on a busy guest. */
-static bool source_will_tell(const struct guest *g)
+/*
+ * The source sees the stream end, and will report too. It alone knows whether it gave up on a busy
+ * guest. Below level 9 it is awaited only after the target's objection.
+ */
+static bool source_will_tell(const struct model *m, const struct guest *g)
 {
-	return g->manner.new_way && g->move.failed[0] && !g->move.sent && !g->move.loaded;
+	return g->manner.new_way && (m->level >= 9 || g->move.failed[0]) && !g->move.sent &&
+	       !g->move.loaded;
+}
+
+static void await_source(struct model *m, struct guest *g, struct notice why)
+{
+	if (!g->move.failed[0])
+		STRCPY(g->move.failed, notice_store(m->level, why).text);
+	hurry(m, g);
 }
 
 int apply_report_broken(struct model *m, const struct command *c, struct err *ret_err)
@@ -373,8 +388,8 @@ int apply_report_broken(struct model *m, const struct command *c, struct err *re
 		return -ENOENT;
 	if (move_is(g, c->epoch) && g->move.phase == MOVE_PREPARING)
 		failed_at_source(m, g, NOTICE(CAUSE_ERROR, c->text));
-	else if (move_is(g, c->epoch) && source_will_tell(g))
-		hurry(m, g);
+	else if (move_is(g, c->epoch) && source_will_tell(m, g))
+		await_source(m, g, NOTICE(CAUSE_ERROR, c->text));
 	else if (move_is(g, c->epoch))
 		cancel_sending(m, g, NOTICE(CAUSE_ERROR, c->text));
 	else if (g->move.phase == MOVE_ACTIVATING && g->owner.epoch == c->epoch)

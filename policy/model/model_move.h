@@ -51,7 +51,7 @@ struct move {
 	int64_t began_us, deadline_us;  /* ledger time */
 	bool drain;                     /* because its node is being drained */
 	char failed
-		[MODEL_TEXT_MAX]; /* of notice_store. While CANCELLING: what failed, and why; while SENDING: the target's objection */
+		[MODEL_TEXT_MAX]; /* of notice_store. While CANCELLING: what failed, and why; while SENDING: why the target ended */
 };
 
 /* How the migration runs that is wanted or under way; zero otherwise. Since level 6. */

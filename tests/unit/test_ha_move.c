@@ -251,6 +251,53 @@ static void test_target_breaks(void **state)
 	arena_free(a);
 }
 
+/* The target has ended, and the source has not reported yet. */
+static struct arena *awaiting_source(void)
+{
+	struct arena *a = arena_new(3, false);
+
+	a->m->level = 9;
+	arena_run(a, "web1", 128, 1);
+	assert_int_equal(arena_kind(a, CMD_GUEST_MIGRATE, "web1", 2), 0);
+	arena_decide(a);
+	arena_done(a, "web1", OP_PREPARE_IN, NULL);
+	assert_int_equal(broken(a, web(a)->move.target.epoch), 0);
+	return a;
+}
+
+static void test_busy_guest_is_retried_after_the_target_ends(void **state)
+{
+	struct arena *a = awaiting_source();
+	struct command busy = { .kind = CMD_REPORT_DONE,
+				.operation = web(a)->operation,
+				.too_busy = true,
+				.text = "too busy" };
+
+	(void)state;
+	assert_int_equal(arena_apply(a, &busy), 0);
+	assert_true(web(a)->manner.brakes);
+	arena_done(a, "web1", OP_PREPARE_IN, NULL);
+	loaded(a, web(a)->move.target.epoch);
+	arena_done(a, "web1", OP_SEND, NULL);
+	assert_int_equal(web(a)->owner.node, 2);
+	arena_free(a);
+}
+
+static void test_no_hand_over_to_a_target_that_ended(void **state)
+{
+	struct arena *a = awaiting_source();
+
+	(void)state;
+	assert_int_equal(web(a)->move.deadline_us, a->m->time_us + a->conf.hand_over_deadline_us);
+	loaded(a, web(a)->move.target.epoch);
+	arena_done(a, "web1", OP_SEND, NULL);
+	assert_int_equal(web(a)->move.phase, MOVE_CANCELLING);
+	arena_done(a, "web1", OP_RESUME_SOURCE, NULL);
+	arena_is(a, "web1", GUEST_RUNNING, 1);
+	assert_true(arena_said(a, "failed: the stream broke"));
+	arena_free(a);
+}
+
 /* The target's node is lost: the leader cancels, in each phase before the hand-over. */
 static void test_target_lost(void **state)
 {
@@ -717,6 +764,8 @@ int main(void)
 		cmocka_unit_test(test_prepare_breaks_and_hangs),
 		cmocka_unit_test(test_send_fails),
 		cmocka_unit_test(test_target_breaks),
+		cmocka_unit_test(test_busy_guest_is_retried_after_the_target_ends),
+		cmocka_unit_test(test_no_hand_over_to_a_target_that_ended),
 		cmocka_unit_test(test_target_lost),
 		cmocka_unit_test(test_target_restarts),
 		cmocka_unit_test(test_source_ends_when_all_is_sent),
