@@ -107,7 +107,8 @@ def make(work: Path, out: Path, packages: tuple[str, ...] = PACKAGES, modules: t
     kernel.initrd(fetched, work / "boot", out / "initrd.img", ROOT_MODULES)
     add_own(root)
     say("its disk")
-    run("mke2fs", "-q", "-t", "ext4", "-O", "^has_journal,^metadata_csum", "-E", "lazy_itable_init=1", "-d", root, out / "root.ext4", DISK_SIZE)
+    # With a journal: tests cut the power, and no fsck runs at the next start.
+    run("mke2fs", "-q", "-t", "ext4", "-O", "has_journal,^metadata_csum", "-E", "lazy_itable_init=1", "-d", root, out / "root.ext4", DISK_SIZE)
 
 
 def get(cache: Path, maker: Callable[[Path, Path], None] = make, recipe: tuple[Path, ...] = RECIPE) -> Path:

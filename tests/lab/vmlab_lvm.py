@@ -331,6 +331,7 @@ def test_who_still_writes_is_cut_off_at_once(machines: list[Machine], figure) ->
 
 # lvm takes too long to make that many one by one: so one is made, and its description copied.
 MANY = r"""
+set -e
 modprobe loop
 truncate -s 600M /root/many
 disk=$(losetup -f --show /root/many)
@@ -351,10 +352,11 @@ awk -v n=500 '
 			printf "%s", copy
 		}
 	}' /run/one >/run/all
-vgcfgrestore -q -f /run/all many && vgck many
+vgcfgrestore -q -f /run/all many
+vgck many
 udevadm settle
 """
-ONE_BY_ONE = "cut -d' ' -f1 /proc/uptime; for i in $(seq 10); do lvchange -ay many/v$i; done; cut -d' ' -f1 /proc/uptime"
+ONE_BY_ONE = "cut -d' ' -f1 /proc/uptime; for i in $(seq 10); do lvchange -ay many/v$i || exit; done; cut -d' ' -f1 /proc/uptime"
 
 
 def test_many_volumes_are_mapped_together(machines: list[Machine], figure) -> None:

@@ -62,6 +62,14 @@ def test_a_disk_outlives_its_power(machines) -> None:
     assert n2.sh("cat /root/kept; ls /run/lost 2>/dev/null; true") == "kept\n"
 
 
+def test_a_power_cut_does_not_corrupt_the_root(machines) -> None:
+    """Without a journal, the synced directory would name inodes that were never written."""
+    n2 = machines[1]
+    n2.sh("mkdir /root/new && cd /root/new && touch $(seq 100) && sync 100 .")
+    back(n2)
+    assert n2.sh("stat -c %s /root/new/*").split() == ["0"] * 100
+
+
 @pytest.mark.parametrize("module, setting", [("softdog", "soft_margin"), ("i6300esb", "heartbeat")])
 def test_a_watchdog_that_is_not_fed_resets_its_node(machines, module: str, setting: str) -> None:
     """Fed, the node lives on; once feeding ends, and nothing else happens, it is reset."""
