@@ -25,6 +25,9 @@
 /* Not with TLS: when a handshake breaks, QEMU 7.2 can never migrate that guest again. */
 #define BUSY_STREAMS 4
 
+/* A source that has cut the stream itself is about to report. */
+#define CUT_REPORT_US (3 * US_PER_S)
+
 static const char *target_name(const struct model *m, const struct guest *g)
 {
 	return model_node_name(m, g->move.target.node);
@@ -241,13 +244,19 @@ int move_goes_on(struct model *m, const struct operation *op, struct err *ret_er
 	return 0;
 }
 
-/* The guest stands still from now on, so there is little time left for the other word; but a ring may have to form. */
-static void hurry(struct model *m, struct guest *g)
+/* Leaves at most @wait_us for the missing report, and the time in which a ring forms. */
+static void shorten_deadline(struct model *m, struct guest *g, int64_t wait_us)
 {
-	int64_t soon = m->time_us + ha_conf_default.hand_over_deadline_us + timing_ring_us(m);
+	int64_t soon = m->time_us + wait_us + timing_ring_us(m);
 
 	if (g->move.deadline_us > soon)
 		g->move.deadline_us = soon;
+}
+
+/* The guest may be paused from now on. */
+static void hurry(struct model *m, struct guest *g)
+{
+	shorten_deadline(m, g, ha_conf_default.hand_over_deadline_us);
 }
 
 void move_sent(struct model *m, struct guest *g, const struct operation *op,
@@ -375,9 +384,12 @@ static bool source_will_tell(const struct model *m, const struct guest *g)
 
 static void await_source(struct model *m, struct guest *g, struct notice why)
 {
-	if (!g->move.failed[0])
-		STRCPY(g->move.failed, notice_store(m->level, why).text);
-	hurry(m, g);
+	if (g->move.failed[0]) {
+		hurry(m, g);
+		return;
+	}
+	STRCPY(g->move.failed, notice_store(m->level, why).text);
+	shorten_deadline(m, g, CUT_REPORT_US);
 }
 
 int apply_report_broken(struct model *m, const struct command *c, struct err *ret_err)

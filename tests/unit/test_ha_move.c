@@ -288,7 +288,7 @@ static void test_no_hand_over_to_a_target_that_ended(void **state)
 	struct arena *a = awaiting_source();
 
 	(void)state;
-	assert_int_equal(web(a)->move.deadline_us, a->m->time_us + a->conf.hand_over_deadline_us);
+	assert_int_equal(web(a)->move.deadline_us, a->m->time_us + 3 * US_PER_S);
 	loaded(a, web(a)->move.target.epoch);
 	arena_done(a, "web1", OP_SEND, NULL);
 	assert_int_equal(web(a)->move.phase, MOVE_CANCELLING);
