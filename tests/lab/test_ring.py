@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import re
 from typing import Callable
 
 import pytest
@@ -11,6 +12,7 @@ from clusterkit import Cluster, refusal
 from labkit import DomusFailed, Lab, domus, wait_for
 
 PROVIDER = "provider: corosync_votequorum"
+LINK_UP_S = 90      # knet probes each link's MTU every 30 s
 
 
 def is_connected(lab: Lab) -> bool:
@@ -84,20 +86,24 @@ def ring(lab: Lab) -> set[str]:
 
 
 def missing_links(lab: Lab) -> int:
-    """How many links to others the last node lacks."""
-    return lab.nodes[-1].exec("corosync-cfgtool", "-s").stdout.count("disconnected")
+    """How many links the nodes do not send on, counted at both ends. Only the log tells: a connected link may be unused."""
+    missing = 0
+    for number, node in enumerate(lab.nodes, 1):
+        active = dict(re.findall(r"host: (\d+) has (\d+) active links", node.logs()["corosync"].read_text()))
+        missing += sum(2 - int(active.get(str(peer), 0)) for peer in range(1, len(lab.nodes) + 1) if peer != number)
+    return missing
 
 
 def test_one_of_two_networks_fails(make_lab: Callable[..., Lab]) -> None:
     """With link_mode active the ring stands, whichever of its two links is cut; `domus check` asks for that mode."""
     lab = make_lab(3, links=2, token=600, token_coefficient=100)
-    wait_for(lambda: missing_links(lab) == 0, 10, "the links do not come up", 0.02)
+    wait_for(lambda: missing_links(lab) == 0, LINK_UP_S, "the links do not come up", 0.02)
     before = ring(lab)
     for number in range(20):
         lab.unplug("n3", number % 2)
-        wait_for(lambda: missing_links(lab) == 2, 10, "the link does not go down", 0.02)
+        wait_for(lambda: missing_links(lab) == 4, 10, "the link does not go down", 0.02)
         lab.heal()
-        wait_for(lambda: missing_links(lab) == 0, 10, "the link does not come back", 0.02)
+        wait_for(lambda: missing_links(lab) == 0, LINK_UP_S, "the link does not come back", 0.02)
     assert ring(lab) == before and len(before) == 1
     assert "link" not in lab.nodes[0].exec("domus", "check", check=False).stdout
 
@@ -109,8 +115,9 @@ def test_migrates_over_the_other_network(make_lab: Callable[..., Lab]) -> None:
     cluster.form()
     cluster.define("web1")
     cluster.run("web1", on="n2")
+    wait_for(lambda: missing_links(lab) == 0, LINK_UP_S, "the links do not come up", 0.02)
     lab.unplug("n3", 0)
-    wait_for(lambda: missing_links(lab) == 2, 10, "the link does not go down", 0.02)
+    wait_for(lambda: missing_links(lab) == 4, 10, "the link does not go down", 0.02)
     for target in ("n3", "n2"):
         cluster.ask("guest", "migrate", "web1", target)
         cluster.wait_guest("web1", state="running", node=target)
