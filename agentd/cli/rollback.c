@@ -118,21 +118,40 @@ int volume_fetch(struct cli *cli, const struct volume_name *v, json_t **ret_volu
 	return ret;
 }
 
+static bool is_unfinished(const json_t *volume)
+{
+	return !strcmp(cli_str(volume, "state"), "creating");
+}
+
+/* How the creation ends does not matter for a volume that is to be deleted. */
+static enum verdict finished_look(struct follow *f, const struct reply *r, struct buf *text)
+{
+	return is_unfinished(volume_find(r->result, f->ctx)) ? volume_create_look(f, r, text)
+							     : FOLLOW_DONE;
+}
+
+bool volume_try_cancel(struct cli *cli, const struct volume_name *v)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+
+	return cli_try(cli, METHOD_VOLUME_CANCEL, volume_params(v), &r);
+}
+
 int volume_delete(struct cli *cli, const struct volume_name *v)
 {
 	json_auto_t *volume = NULL;
 	int ret = volume_fetch(cli, v, &volume);
-	bool unfinished = !strcmp(cli_str(volume, "state"), "creating");
 
+	if (is_unfinished(volume)) {
+		if (volume_try_cancel(cli, v))
+			return await(cli, *v, volume_delete_look);
+		json_decref(TAKE_PTR(volume));
+		ret = await(cli, *v, finished_look) ?: volume_fetch(cli, v, &volume);
+	}
 	if (ret || !volume)
 		return ret;
-	ret = order(cli, unfinished ? METHOD_VOLUME_CANCEL : METHOD_VOLUME_DELETE,
-		    volume_params(v));
-	if (ret && unfinished) { /* it has just been finished, or cannot be given up */
-		await(cli, *v, volume_create_look);
-		ret = order(cli, METHOD_VOLUME_DELETE, volume_params(v));
-	}
-	return ret ?: await(cli, *v, volume_delete_look);
+	return order(cli, METHOD_VOLUME_DELETE, volume_params(v))
+		       ?: await(cli, *v, volume_delete_look);
 }
 
 static void add_beside(json_t *params, const char *pool, const char *name)

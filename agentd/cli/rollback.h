@@ -33,6 +33,8 @@ void made_hold_for_cancel(struct cli *cli);
 void made_release(struct cli *cli);
 bool made_interrupted(void);
 
+/* Neither waits nor prints. False: it is not cancelled, for example because it has just ended. */
+bool volume_try_cancel(struct cli *cli, const struct volume_name *v);
 int volume_delete(struct cli *cli, const struct volume_name *v);
 /* A new reference to the volume as volume.list shows it; NULL: there is none. */
 int volume_fetch(struct cli *cli, const struct volume_name *v, json_t **ret_volume);

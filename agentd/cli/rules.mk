@@ -7,7 +7,7 @@ cli.links := qemu
 cli.pkg := jansson libcrypto
 cli.adapters := %
 cli.units := cli_text cli_args cli_manual cli_show cli_follow cli_ledger cli_plan cli_files cli_policy cli_json plans export_file
-cli.units += events several phrasebook cli_top progress watch
+cli.units += events several phrasebook cli_top progress watch cli_rollback
 test_events.may := arena
 test_watch.may := arena
 

@@ -61,7 +61,7 @@ int install_export(struct install *in, const struct volume_name *v, const char *
 		return ret;
 	ret = await(in, (struct awaited){ *v, volume_change_look, &in->scratch });
 	if (ret && scratch_signal(&in->scratch))
-		install_order(in, METHOD_VOLUME_CANCEL, volume_params(v));
+		volume_try_cancel(in->cli, v);
 	return ret;
 }
 

@@ -63,12 +63,10 @@ static bool has_state(const json_t *volume, const char *state)
 
 static void cancel_if_interrupted(struct cli *cli, struct awaited *a)
 {
-	_cleanup_(reply_clear) struct reply r = { 0 };
-
 	if (a->has_cancelled || !made_interrupted())
 		return;
 	a->has_cancelled = true;
-	cli_try(cli, METHOD_VOLUME_CANCEL, volume_params(a->to), &r);
+	volume_try_cancel(cli, a->to);
 }
 
 /* A node that is away cannot delete anything, and is not waited for. */
