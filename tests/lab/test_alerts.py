@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import json
 
+import pytest
 from alertkit import Inbox
 from clusterkit import Cluster, refusal
 from labkit import domus, wait_for
@@ -21,6 +22,12 @@ server = socketserver.TCPServer(("127.0.0.1", 8099), Hook)
 out = open(sys.argv[1], "w")
 server.serve_forever()
 """
+
+
+@pytest.fixture(scope="module", autouse=True)
+def without_pool(formed: Cluster) -> None:
+    """The pool is as full as this machine's disk, and would raise its own alert."""
+    formed.ask("pool", "delete", "default")
 
 
 def test_mail_and_webhook(cluster: Cluster) -> None:
