@@ -27,6 +27,8 @@ struct canned_answer {
 	bool old; /* not current */
 };
 
+#define ANSWER(method, text) ((struct canned_answer){ method, 0, text, false })
+
 struct canned {
 	const struct canned_answer *next; /* a NULL method ends them */
 	enum reply_code connect;

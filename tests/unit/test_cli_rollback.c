@@ -4,7 +4,6 @@
 
 #include "cli/rollback.h"
 
-#define ANSWER(method, text) ((struct canned_answer){ method, 0, text, false })
 #define IS(state) \
 	ANSWER("volume.list", "[{\"pool\":\"default\",\"name\":\"v\",\"state\":\"" state "\"}]")
 #define IS_GONE  ANSWER("volume.list", "[]")

@@ -2,10 +2,6 @@
  * Verbs with several guests: all orders go out before the first wait. */
 #include "canned.h"
 
-#define ANSWER(method, text) \
-	{ \
-		method, 0, text, false \
-	}
 #define LIST       ANSWER("guest.list", "[{\"name\":\"db\"},{\"name\":\"web1\"},{\"name\":\"web2\"}]")
 #define ORDERED    ANSWER("guest.start", "{\"index\":5}")
 #define RUNS(name) ANSWER("guest.show", "{\"name\":\"" name "\",\"state\":\"running\"}")
