@@ -19,6 +19,9 @@
 #define DEVICE_US (60 * US_PER_S)
 #define TELL_US   (20 * US_PER_S) /* so that lvm and udev do not compete with the guest's start */
 
+#define UNMAP_RETRIES  50
+#define UNMAP_RETRY_US (200 * US_PER_MS)
+
 /* What the tools print in the C locale. */
 static const struct {
 	const char *text;
@@ -466,11 +469,25 @@ int lvm_change(struct lvm_job *j, const char *command, const char *const *words,
 	return lvm_run(j, all, CHANGE_US, ret_err);
 }
 
+/* udev opens a device that lvm has activated whenever a writer closes it. That must not fail a finished copy. */
+static bool should_retry(const struct lvm_job *j, const struct err *err)
+{
+	return err->code == -EBUSY && (*j->step)->unmaps && j->on->mapped && j->retries < UNMAP_RETRIES;
+}
+
 static void device_done(void *arg, const struct err *err, const struct dm_device *devices, size_t n)
 {
+	struct lvm_job *j = arg;
+
 	(void)devices;
 	(void)n;
-	lvm_went(arg, err);
+	if (should_retry(j, err)) {
+		j->retries++;
+		env_timer(&j->lvm->site->env, &j->soon, UNMAP_RETRY_US, go_on, j);
+		return;
+	}
+	j->retries = 0;
+	lvm_went(j, err);
 }
 
 int lvm_device(struct lvm_job *j, enum dm_verb verb, const char *name, const char *uuid,

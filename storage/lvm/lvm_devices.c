@@ -259,6 +259,7 @@ static int release_begin(struct lvm_job *j, struct err *ret_err)
 }
 
 #define OTHER .which = LVM_OTHER
+#define UNMAP .begin = unmap_begin, .ended = unmap_ended, .unmaps = true
 
 const struct lvm_step lvm_chain = { .begin = chain_begin, .ended = chain_ended };
 const struct lvm_step lvm_chain_map = { .begin = chain_map_begin, .ended = chain_map_ended };
@@ -273,13 +274,11 @@ const struct lvm_step lvm_map = { .begin = map_begin },
 		      lvm_map_other = { .begin = map_source_begin, OTHER };
 const struct lvm_step lvm_map_all = { .begin = map_all_begin },
 		      lvm_map_all_other = { .begin = map_all_begin, OTHER };
-const struct lvm_step lvm_unmap = { .begin = unmap_begin, .ended = unmap_ended },
-		      lvm_unmap_other = { .begin = unmap_begin, .ended = unmap_ended, OTHER };
+const struct lvm_step lvm_unmap = { UNMAP },
+		      lvm_unmap_other = { UNMAP, OTHER };
 /* On the way back from a failure: what it was tells more than that it is still open. */
-const struct lvm_step lvm_leave = { .begin = unmap_begin, .ended = unmap_ended, .may_fail = true },
-		      lvm_leave_other = {
-			      .begin = unmap_begin, .ended = unmap_ended, OTHER, .may_fail = true
-		      };
+const struct lvm_step lvm_leave = { UNMAP, .may_fail = true },
+		      lvm_leave_other = { UNMAP, OTHER, .may_fail = true };
 const struct lvm_step lvm_cut = { .begin = cut_mapped_begin },
 		      lvm_cut_made = { .begin = cut_made_begin, .which = LVM_MADE };
 const struct lvm_step lvm_cut_left = { .begin = cut_left_begin },

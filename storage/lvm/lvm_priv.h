@@ -63,6 +63,7 @@ struct lvm_step {
 	bool writes;
 	bool slow;     /* it writes data, and may be ended in the middle when the job is given up */
 	bool may_fail; /* the job goes on all the same */
+	bool unmaps;   /* begin is called again while a device that the job has mapped is open */
 };
 #define LVM_WAIT 1
 #define LVM_OVER 2
@@ -96,6 +97,7 @@ struct lvm_job {
 	bool asks_lock, has_lock;
 	uint64_t generation; /* of the lock, if it is held */
 	struct env_timer *soon;
+	unsigned retries; /* of the current step */
 	uint64_t guards; /* the revision of lives that is being seen to */
 	uint64_t need;         /* bytes that a new image takes in the group */
 	uint64_t at;           /* sectors: what is being cleared begins here; 0 at first */

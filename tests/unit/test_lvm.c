@@ -72,6 +72,32 @@ static void test_undone(void **state)
 	assert_string_equal(buf_cstr(&f->story), "pvs\n" LVCREATE "pvs\n");
 }
 
+static const struct answer still_open = { "dm unmap", "", EBUSY, "still open\n" };
+
+/* udev probes what was just written. */
+static void test_unmap_waits_for_a_reader(void **state)
+{
+	struct fixture *f = *state;
+
+	assert_int_equal(create(f, (struct answer[]){ REPORTS(GROUP), REPORTS(NEW), still_open, still_open, { 0 } }), 0);
+	assert_string_equal(buf_cstr(&f->story), "pvs\n" LVCREATE "pvs\n" MAP ZERO UNMAP UNMAP UNMAP "lvchange --deltag domus.old-from=0 vg/v\n");
+	f->cancel_at = "dm unmap";
+	assert_int_equal(create(f, (struct answer[]){ REPORTS(GROUP), REPORTS(NEW), still_open, REPORTS(NEW), { 0 } }), -ECANCELED);
+	assert_string_equal(buf_cstr(&f->story), "pvs\n" LVCREATE "pvs\n" MAP ZERO UNMAP UNMAP "pvs\n" CUT "lvremove -f vg/v\n");
+}
+
+static void test_unmap_does_not_wait_forever(void **state)
+{
+	struct answer answers[1000] = { REPORTS(GROUP), REPORTS(NEW) };
+	struct fixture *f = *state;
+
+	for (size_t i = 2; i < ARRAY_SIZE(answers) - 1; i++)
+		answers[i] = still_open;
+	assert_int_equal(create(f, answers), -EBUSY);
+	assert_string_equal(f->result.text, "create vg/v: still open");
+	assert_non_null(f->answers->command);
+}
+
 static void test_remove(void **state)
 {
 	struct fixture *f = *state;
@@ -407,6 +433,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_half_grown, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_no_room, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_undone, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_unmap_waits_for_a_reader, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(test_unmap_does_not_wait_forever, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_remove, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_resize, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(test_create_image, set_up, tear_down),
