@@ -53,11 +53,19 @@ void plan_put(struct work *w, struct unit u, uint32_t node)
 	}
 }
 
+/* Between the stop and the start of a reboot. A start request, whose node is binding, clears `ran`. */
+static bool is_rebooting(const struct model *m, const struct guest *g)
+{
+	return m->level >= 9 && g->state == GUEST_STOPPED && g->ran;
+}
+
 bool plan_is_free_again(const struct work *w, struct unit u)
 {
 	const struct guest *g = w->row.v[u.first]->record;
 
-	return !w->only && g->wanted_node && g->state == GUEST_RECOVERING && !shutdown_is_awaited(w->p->m, g->wanted_node);
+	if (w->only || !g->wanted_node || shutdown_is_awaited(w->p->m, g->wanted_node))
+		return false;
+	return g->state == GUEST_RECOVERING || is_rebooting(w->p->m, g);
 }
 
 static bool place(struct work *w, struct unit u)

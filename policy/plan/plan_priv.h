@@ -50,7 +50,8 @@ struct ask plan_ask(const struct work *w, struct unit u);	/* valid until @row gr
 void plan_seat(struct work *w, struct unit u, uint32_t node);	/* NOWHERE: so that they are not in their own way */
 /* They go to @node, and the plan says so; @extra: for others' sake. */
 void plan_put(struct work *w, struct unit u, uint32_t node);
-/* It was to start again where it had stopped for a shutdown; that is over, and if it may not run there any more, it may elsewhere. */
+/* It stopped for its own reboot, or for a node's shutdown that is over. If it no longer fits on
+ * that node, it may start on another. */
 bool plan_is_free_again(const struct work *w, struct unit u);
 void plan_move(struct work *w, struct planner_guest *g, uint32_t node, bool extra);
 

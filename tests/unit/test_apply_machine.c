@@ -128,6 +128,38 @@ static void test_only_some_nodes(void **state)
 	assert_non_null(strstr(a->err.text, "lacks uefi"));
 }
 
+static void stop_for_reboot(struct arena *a)
+{
+	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), 0);
+	assert_int_equal(arena_done(a, "web", OP_STOP, NULL), 0);
+	assert_int_equal(model_guest(a->m, "web")->wanted_node, 1);
+}
+
+static void test_a_reboot_leaves_a_drained_node(void **state)
+{
+	struct arena *a = *state;
+
+	stop_for_reboot(a);
+	assert_int_equal(order(a, (struct command){ .kind = CMD_NODE_DRAIN, .node = 1 }), 0);
+	arena_decide(a);
+	arena_is(a, "web", GUEST_STARTING, 2);
+}
+
+static void test_a_start_request_waits_for_its_node(void **state)
+{
+	struct arena *a = *state;
+	struct command start = {
+		.kind = CMD_GUEST_WANT, .name = "web", .desired = DESIRED_RUNNING, .node = 3
+	};
+
+	stop_for_reboot(a);
+	assert_int_equal(order(a, start), 0);
+	assert_int_equal(order(a, (struct command){ .kind = CMD_NODE_DRAIN, .node = 3 }), 0);
+	arena_decide(a);
+	arena_is(a, "web", GUEST_STOPPED, 0);
+}
+
 /* The other offers are the best guess until the next report; older agents keep the key too. */
 static void test_a_boot_ends_the_migration_key(void **state)
 {
@@ -179,6 +211,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_next_start, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_end_during_a_change, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_only_some_nodes, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_reboot_leaves_a_drained_node, setup,
+						teardown),
+		cmocka_unit_test_setup_teardown(test_a_start_request_waits_for_its_node, setup,
+						teardown),
 		cmocka_unit_test_setup_teardown(test_a_boot_ends_the_migration_key, setup,
 						teardown),
 		cmocka_unit_test_setup_teardown(test_rename_keeps_rules, setup, teardown),
