@@ -24,9 +24,13 @@ def say(cluster: Cluster, *words: str, node: str = "n1") -> subprocess.Completed
     return cluster.node(node).exec("env", *guestfs, "domus", *words, check=False, timeout=300)
 
 
+def install_guestfish() -> None:
+    subprocess.run([Path(__file__).parents[2] / "packaging/deps.sh", "install", "files"], check=True)
+
+
 def build_appliance(cluster: Cluster) -> None:
     """libguestfs makes its small system of the host's packages, whose database a lab node does not see."""
-    subprocess.run([Path(__file__).parents[2] / "packaging/deps.sh", "install", "files"], check=True)
+    install_guestfish()
     appliance = cluster.lab.folder / "appliance"
     subprocess.run(["supermin", "--build", "--copy-kernel", "-f", "ext2", "-o", appliance, *Path("/usr/lib").glob("*/guestfs/supermin.d")], check=True)
     (appliance / "README.fixed").touch()

@@ -15,7 +15,8 @@ import pytest
 from clusterkit import REFUSED, Cluster, refusal
 from datakit import Disks, bare_guest
 from labkit import domus, wait_for
-from recoverykit import MARKERS, PASSPHRASE, RUNNING, SECRET, await_stored, build_appliance, build_site, create_repository, is_back, lose_cluster, say
+from recoverykit import (MARKERS, PASSPHRASE, RUNNING, SECRET, await_stored, build_appliance, build_site, create_repository, install_guestfish,
+                         is_back, lose_cluster, say)
 from taskkit import strike
 
 GUIDE = Path(__file__).parents[2] / "docs/recovery.md"
@@ -310,6 +311,20 @@ def test_own_disks_and_further_fence_devices_come_back(own):
     for node in ("n1", "n2"):
         assert own.wait_guest(f"on-{node}", state="running")["node"] == node and disks.seen_by(f"on-{node}") == [f"data of {node}"]
     assert say(own, "diff", "/srv/site").stdout == "no difference\n"
+
+
+def test_single_files_wait_for_a_guestfish_that_listens_late(tmp_path, monkeypatch):
+    """Only the server can find that the image is missing, so its error proves that the first command arrived."""
+    install_guestfish()
+    late, real = tmp_path / "guestfish", shutil.which("guestfish")
+    delay = f"strace -Dfqq -o {tmp_path}/trace -e trace=listen -e inject=listen:delay_enter=1s"
+    late.write_text(f'#!/bin/sh\n[ "$1" != --listen ] || exec {delay} {real} "$@"\nexec {real} "$@"\n')
+    late.chmod(0o755)
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=":")
+    program = Path(__file__).parents[2] / "storage/backup/domus-backup-files"
+    done = subprocess.run([program, "", "/", "", tmp_path / "missing.qcow2"], capture_output=True, text=True, timeout=120)
+    assert done.returncode == 1 and f"libguestfs: error: {tmp_path}/missing.qcow2: " in done.stderr, done.stderr
+    assert "(DELAYED)" in (tmp_path / "trace").read_text()
 
 
 def type_section(cluster, title):
