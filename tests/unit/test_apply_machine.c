@@ -106,9 +106,8 @@ static void test_end_during_a_change(void **state)
 	assert_true(g->memory_mib == 128 && !g->change.now && g->change.failed[0]);
 }
 
-static void test_only_some_nodes(void **state)
+static void need_node_3_next(struct arena *a)
 {
-	struct arena *a = *state;
 	struct command c = change(a, 128, false);
 
 	for (uint32_t node = 1; node <= 3; node++) {
@@ -119,6 +118,13 @@ static void test_only_some_nodes(void **state)
 	}
 	offer_add(&c.guest->wants, "tpm uefi");
 	assert_int_equal(order(a, c), 0);
+}
+
+static void test_only_some_nodes(void **state)
+{
+	struct arena *a = *state;
+
+	need_node_3_next(a);
 	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), 0);
 	assert_int_equal(arena_done(a, "web", OP_STOP, NULL), 0);
 	arena_decide(a);
@@ -144,6 +150,33 @@ static void test_a_reboot_leaves_a_drained_node(void **state)
 	assert_int_equal(order(a, (struct command){ .kind = CMD_NODE_DRAIN, .node = 1 }), 0);
 	arena_decide(a);
 	arena_is(a, "web", GUEST_STARTING, 2);
+}
+
+static void test_a_reboot_needs_a_node(void **state)
+{
+	struct arena *a = *state;
+
+	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
+	for (uint32_t node = 1; node <= 3; node++)
+		assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", node), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), -ENOSPC);
+	assert_non_null(strstr(a->err.text, "n1: maintenance"));
+	arena_is(a, "web", GUEST_RUNNING, 1);
+	assert_int_equal(arena_kind(a, CMD_NODE_ACTIVATE, "", 3), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), 0);
+}
+
+static void test_a_reboot_checks_pending_changes(void **state)
+{
+	struct arena *a = *state;
+
+	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
+	need_node_3_next(a);
+	assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", 3), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), -ENOSPC);
+	assert_non_null(strstr(a->err.text, "lacks uefi"));
+	assert_int_equal(arena_kind(a, CMD_NODE_ACTIVATE, "", 3), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), 0);
 }
 
 static void test_a_start_request_waits_for_its_node(void **state)
@@ -212,6 +245,9 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_end_during_a_change, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_only_some_nodes, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_a_reboot_leaves_a_drained_node, setup,
+						teardown),
+		cmocka_unit_test_setup_teardown(test_a_reboot_needs_a_node, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_reboot_checks_pending_changes, setup,
 						teardown),
 		cmocka_unit_test_setup_teardown(test_a_start_request_waits_for_its_node, setup,
 						teardown),
