@@ -4,6 +4,8 @@
 from __future__ import annotations
 
 import json
+import os
+import signal
 import subprocess
 
 from clusterkit import REFUSED, Cluster, refusal
@@ -116,6 +118,24 @@ def test_disks_of_one_node(cluster):
     assert cluster.ask("volume", "show", "own/local")["only_on"] == "n1"
     wait_for(lambda: "own/local.raw exists, but is not a volume" in say(cluster, "pool", "check", "own", node="n2").stdout, 30,
              "the old file is not named", 0.2)
+
+
+def test_a_local_guest_on_a_drained_node(cluster):
+    if "own" not in [pool["name"] for pool in cluster.ask("pool", "list")]:
+        Disks(cluster).create_own_pool()
+    created = say(cluster, "volume", "create", "own/bound", "1M").stdout
+    node = cluster.ask("volume", "show", "own/bound")["only_on"]
+    assert f"created volume own/bound on {node}" in created
+    cluster.ask("guest", "create", "-", stdin=bare_guest("bound", "own/bound"))
+    cluster.ask("node", "drain", node, "--no-wait")
+    assert f"{node}: maintenance" in refusal(lambda: cluster.ask("guest", "reboot", "bound", "--now")).text
+    assert cluster.guest("bound")["state"] == "running"
+
+    os.kill(cluster.processes("bound")[node][0], signal.SIGKILL)
+    assert "warning: bound is not running: waits for a node" in say(cluster, "node", "drain", node).stderr
+    cluster.ask("node", "activate", node)
+    cluster.wait_guest("bound", state="running")
+    cluster.ask("guest", "destroy", "bound")
 
 
 def test_a_mistyped_key_is_no_fact(cluster):

@@ -12,6 +12,7 @@
 
 #define TIMEOUT_S 900
 #define QUIET_US  5000000 /* so long nothing moves: what is left stays */
+#define PLACE_US  2000000 /* a guest that has just stopped gets this long to find a node */
 
 /*
  * What has been seen: how many were there, and when that or the doings of guests last changed; of all guests, since those of this node may wait for
@@ -21,6 +22,7 @@ struct emptying {
 	const char *node;
 	size_t left, moving;
 	int64_t changed_us;
+	bool drains;
 };
 
 static bool is_moving(const json_t *guest)
@@ -42,6 +44,33 @@ static bool is_at(const json_t *guest, const char *node)
 	if (is_pacemakers(guest))
 		return false;
 	return strcmp(cli_str(guest, "node"), node) == 0 || strcmp(cli_str(json_object_get(guest, "move"), "to"), node) == 0;
+}
+
+static bool lacks_node(const json_t *guest)
+{
+	return !*cli_str(guest, "node") && !strcmp(cli_str(guest, "desired"), "running");
+}
+
+static bool any_is_being_placed(const json_t *guests, int64_t now_us)
+{
+	const json_t *guest;
+	size_t i;
+
+	json_array_foreach(guests, i, guest)
+		if (lacks_node(guest) && now_us - cli_int(guest, "since_us") < PLACE_US)
+			return true;
+	return false;
+}
+
+/* A guest that reboots or crashes during a drain leaves the node, and may find no other. */
+static void warn_of_unplaced(struct cli *cli, const json_t *guests)
+{
+	const json_t *guest;
+	size_t i;
+
+	json_array_foreach(guests, i, guest)
+		if (lacks_node(guest))
+			cli_error(cli, 0, "warning: %s is not running: %s", cli_str(guest, "name"), show_reason(guest));
 }
 
 static void tell_stuck(const struct reply *r, const char *node, struct buf *text)
@@ -71,10 +100,12 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 		left += is_at(guest, e->node);
 		moving += is_moving(guest) || (is_at(guest, e->node) && cli_int(guest, "drains_again_us") > f->now_us);
 	}
-	if (left == 0)
+	if (left == 0 && !(e->drains && any_is_being_placed(r->result, f->now_us)))
 		return FOLLOW_DONE;
 	if (left != e->left || moving != e->moving || !e->changed_us)
-		*e = (struct emptying){ e->node, left, moving, f->now_us };
+		*e = (struct emptying){ e->node, left, moving, f->now_us, e->drains };
+	if (left == 0 && f->now_us - e->changed_us > PLACE_US)
+		return FOLLOW_DONE;
 	if (moving == 0 && f->now_us - e->changed_us > QUIET_US) {
 		tell_stuck(r, e->node, text);
 		return FOLLOW_FAILED;
@@ -150,7 +181,7 @@ void show_staying(struct cli *cli, const char *node)
 /* Orders it, and waits for it; @ordered and @done stand behind the node's name. */
 static int empty(struct cli *cli, const char *node, enum method method, json_t *params, const char *ordered, const char *done)
 {
-	struct emptying emptying = { .node = node };
+	struct emptying emptying = { .node = node, .drains = method == METHOD_NODE_DRAIN };
 	struct follow f = { .cli = cli,
 			    .method = METHOD_GUEST_LIST,
 			    .timeout_s = cli_flag(cli, OPT_WITH_DISKS) ? 100 * TIMEOUT_S : TIMEOUT_S,
@@ -167,8 +198,10 @@ static int empty(struct cli *cli, const char *node, enum method method, json_t *
 	if (ret == 0 && wait && !cli_bool(r.result, "alone")) {
 		reply_clear(&r);
 		ret = follow(&f, &r);
-		if (method == METHOD_NODE_DRAIN)
+		if (emptying.drains) {
 			show_staying(cli, node);
+			warn_of_unplaced(cli, r.result);
+		}
 	}
 	if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s %s\n", node, wait ? outcome(&r, node, done) : ordered);

@@ -175,7 +175,10 @@ int volume_order(struct cli *cli, enum method method, json_t *params, struct vol
 
 		cli_print_json(cli, &r, volume ? volume : r.result);
 	} else if (ret == 0) {
-		cli_say(cli, "%s", result_of(cli_flag(cli, OPT_NO_WAIT) ? "requested; see `domus volume show @`" : done, v).text);
+		const char *node = method == METHOD_VOLUME_CREATE ? cli_str(volume_find(r.result, v), "only_on") : "";
+
+		cli_say(cli, "%s%s%s", result_of(cli_flag(cli, OPT_NO_WAIT) ? "requested; see `domus volume show @`" : done, v).text,
+			*node ? " on " : "", node);
 	}
 	reply_clear(&r);
 	return ret;
