@@ -200,10 +200,12 @@ def test_a_restore_takes_no_older_backup_unasked(cluster, nas):
     assert "is not found here" in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
     cluster.ask("backup", "restore", "stale", older)
 
+    uuid = cluster.guest("stale")["uuid"]
     cluster.ask("guest", "delete", "stale", "--disks", "--yes")
     make(cluster, "stale")
-    assert "of another guest of this name" in say(cluster, "backup", "list", "stale").stdout
+    assert f"of another guest of this name (UUID {uuid[:8]})" in say(cluster, "backup", "list", "stale").stdout
     assert refusal(lambda: cluster.ask("backup", "restore", "stale")).status == REFUSED
+    assert "of an earlier guest called stale" in say(cluster, "backup", "delete", "stale", older).stdout
 
 
 def test_a_job_and_its_retention(cluster, nas):

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus backup list, show, verify, delete and prune. */
 #include "backup.h"
+#include "backup/catalog.h"
 #include "cli/text.h"
 
 #include <string.h>
@@ -39,6 +40,8 @@ static void notes_cell(struct text_table *t, const json_t *b)
 		add_note(&notes, "of another guest of this name", "");
 	else if (judged && !*owner)
 		add_note(&notes, "no such guest now", "");
+	if (judged && !*owner && *catalog_uuid(b)) /* several guests may have had the name */
+		buf_printf(&notes, " (UUID %.8s)", catalog_uuid(b));
 	if (judged && !cli_bool(b, "ours") && *cli_str(b, "cluster_id"))
 		add_note(&notes, "of another cluster, called ", cli_str(b, "cluster"));
 	else if (judged && !cli_bool(b, "ours") && cli_bool(b, "scheduled"))
@@ -171,6 +174,11 @@ static bool has_full(const struct backup_view *view)
 	return full && full != view->chosen && is_beside(full, view->chosen);
 }
 
+static bool is_of_earlier_guest(const json_t *backup)
+{
+	return cli_bool(backup, "namesake") && !*cli_str(backup, "owner");
+}
+
 static void say_deleted(struct cli *cli, const struct backup_view *view)
 {
 	const char *full = cli_str(view->chosen, "full"), *dependent = NULL;
@@ -183,7 +191,8 @@ static void say_deleted(struct cli *cli, const struct backup_view *view)
 		if (!is_beside(other, view->chosen))
 			continue;
 		if (!strcmp(cli_str(other, "full"), full))
-			cli_say(cli, "deleted backup %s of %s", cli_str(other, "id"),
+			cli_say(cli, "deleted backup %s of %s%s", cli_str(other, "id"),
+				is_of_earlier_guest(other) ? "an earlier guest called " : "",
 				cli_str(other, *cli_str(other, "owner") ? "owner" : "directory"));
 		else if (!strcmp(cli_str(parent, "full"), full))
 			dependent = cli_str(other, "id");
