@@ -7,6 +7,7 @@
 #	make check-release [PARTS="vm ..."]	what CI leaves out; it takes hours, and continues where it stopped (tests/release)
 #	make demo [KEEP=1]	three nodes on this machine keep a guest alive
 #	make case-web case-office [FULL=1] [KEEP=1]	a shop, an office: docs/examples in a lab, with clients and crashes
+#	make lab-programs	what tests/lab/lab needs
 #	make unit [T="buf map"]	unit tests, or only test_buf and test_map
 #	make sim [SEEDS=N]	a simulated cluster in trouble, N times (default 500)
 #	make crash-points [SAMPLE=k]	a crash of an agent at each thing that it does
@@ -211,6 +212,9 @@ check-unit: unit
 # So many labs run at a time. The tests of one file share their lab, so they stay together.
 LABS ?= 2
 SIDE_BY_SIDE = $(if $(filter-out 1,$(LABS)),-n $(LABS) --dist loadfile)
+
+.PHONY: lab-programs
+lab-programs: all $(LAB_NEEDS)
 
 # LAB=main: those that tests/lab/main names; LAB=rest: all others; LAB=long: those in tests/lab/long.
 check-lab: all $(LAB_NEEDS)

@@ -323,7 +323,7 @@ class Lab:
         """A program of the build."""
         path = self.build / "bin" / name
         if not path.exists():
-            raise LabError(f"{path} is missing: run make")
+            raise LabError(f"{path} is missing: run `make lab-programs`")
         return path
 
     @property

@@ -14,8 +14,8 @@ import guardkit
 import installkit
 import test_console
 import updatekit
-from labcore import SOURCE
 from labkit import Lab, guest_address, wait_for
+from recoverykit import install_guestfish
 from shellkit import Shell
 from slow_hung import START_AGENT, pack_agent
 
@@ -37,7 +37,7 @@ def start_talking_guests(cluster, tmp_path):
 
 
 def back_up_files(site, tree):
-    subprocess.run([SOURCE / "../../packaging/deps.sh", "install", "files"], check=True)
+    install_guestfish()
     consolekit.allow_backup_files(site)
     (tree / "etc").mkdir(parents=True)
     (tree / "etc/<b>a & b #?%.txt").write_text("kept")

@@ -10,6 +10,7 @@ from urllib.parse import quote
 
 from consolekit import allow_backup_files
 from labkit import wait_for
+from recoverykit import install_guestfish
 from webkit import PREFIX
 
 PATH = "filesystem=/dev/sda&path"       # the search for an operating system takes seconds; test_recovery.py has it
@@ -46,7 +47,7 @@ def jailed(web):
 
 class TestBackupFiles:
     def test_files_of_a_backup(self, web, tmp_path):
-        subprocess.run([Path(__file__).parents[2] / "packaging/deps.sh", "install", "files"], check=True)
+        install_guestfish()
         n1, api, backup = web.cluster.node("n1"), web.client("operator"), back_up(web, tmp_path)
         api(f"GET {backup}/files?path=etc", status=400)
         api(f"GET {backup}/files?path=/&in=/srv/nas", status=400)
