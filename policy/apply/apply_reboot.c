@@ -3,7 +3,6 @@
  * a cold start, which also brings the definition for the next start. */
 #include "apply_priv.h"
 
-#include "policy/plan.h"
 #include "policy/planner.h"
 
 static int check_runs(const struct guest *g, struct err *ret_err)
@@ -12,41 +11,6 @@ static int check_runs(const struct guest *g, struct err *ret_err)
 		return err_set(ret_err, -EINVAL, "%s is %s, and has to run for that", g->name,
 			       guest_state_text(g->state));
 	return g->operation ? err_set(ret_err, -EBUSY, "%s is busy: try again", g->name) : 0;
-}
-
-static bool keeps_its_node(const struct model *m, const struct guest *g)
-{
-	_cleanup_(planner_freep) struct planner *p = planner_new(m, m->rules, m->time_us);
-	const struct place_wish here = { .only = g->owner.node, .anew = true };
-
-	return !g->next && planner_place(p, g->name, &here, NULL);
-}
-
-static bool can_start(const struct model *m, const char *guest, char *ret_why)
-{
-	_cleanup_(planner_freep) struct planner *p = planner_new(m, m->rules, m->time_us);
-	_cleanup_(plan_free) struct plan plan = { 0 };
-
-	return planner_place(p, guest, &(struct place_wish){ .anew = true }, ret_why) ||
-	       plan_start(p, guest, 0, &plan) || plan_refuge(p, guest, true);
-}
-
-/* Tries the stop on a copy of the model, because it frees room and applies the pending changes. */
-static int check_starts_again(const struct model *m, const struct guest *g, struct err *ret_err)
-{
-	_cleanup_(model_freep) struct model *after = NULL;
-	char why[MODEL_TEXT_MAX];
-
-	if (m->level < 9 || keeps_its_node(m, g))
-		return 0;
-	after = model_copy(m);
-	guest_happens(after, apply_find_guest(after, g->name, NULL), EV_OVER,
-		      NOTICE(GUEST_REBOOT_REQUESTED), NULL);
-	if (can_start(after, g->name, why))
-		return 0;
-	return err_set(ret_err, -ENOSPC,
-		       "reboot %s: it keeps running, because no node could start it again: %s",
-		       g->name, why);
 }
 
 int apply_guest_reboot(struct model *m, const struct command *c, struct err *ret_err)
@@ -61,9 +25,6 @@ int apply_guest_reboot(struct model *m, const struct command *c, struct err *ret
 			       "Domus would not start %s again, since its manager is %s: stop it "
 			       "and start it",
 			       g->name, manager_text(g->manager));
-	rc = check_starts_again(m, g, ret_err);
-	if (rc < 0)
-		return rc;
 	g->reboots = true;
 	operation_order(m, g, c->stop_now ? OP_KILL : OP_STOP, &g->owner);
 	return guest_happens(m, g, EV_STOP_ORDERED,

@@ -41,7 +41,9 @@ bool shutdown_is_awaited(const struct model *m, uint32_t node)
 {
 	const struct node *n = node ? model_node(m, node) : NULL;
 
-	return n && shutdown_then(m, n, NULL) == THEN_WAIT;
+	if (!n || (m->level >= 9 && n->arbiter))
+		return false;
+	return shutdown_then(m, n, NULL) == THEN_WAIT;
 }
 
 bool shutdown_saves(const struct model *m, const struct guest *g)
