@@ -29,6 +29,12 @@ bool pool_would_lock(const struct model *m, const struct pool *p, const struct o
 /* -EINVAL if a start cannot bring @g to @node (0: any), since the guest has another node. Below level 5 the API asks, not apply. */
 int guest_check_start_on(const struct model *m, const struct guest *g, uint32_t node, struct err *ret_err);
 
+/*
+ * -ENOSPC if the running guest @g would stay off after a reboot; -EBUSY if another rebooting guest would.
+ * It copies the model, so the API calls it once, and model_apply does not.
+ */
+int guest_check_reboot(const struct model *m, const struct guest *g, struct err *ret_err);
+
 /* A member of a term that opens. */
 struct apply_member {
 	uint32_t node;

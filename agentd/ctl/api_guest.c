@@ -102,11 +102,20 @@ void api_guest_resume(void *ctx, struct call *call)
 
 void api_guest_reboot(void *ctx, struct call *call)
 {
-	struct command c = api_command(ctx, call, CMD_GUEST_REBOOT);
+	struct api *api = ctx;
+	struct command c = api_command(api, call, CMD_GUEST_REBOOT);
+	const struct guest *g = api_guest(api, call);
+	struct engine_status s;
+	struct err err;
 
+	if (!g)
+		return;
 	c.stop_now = call->params.now;
-	if (api_guest(ctx, call))
-		api_order(ctx, call, &c);
+	engine_status(api->engine, &s);
+	if (s.current && guest_check_reboot(engine_model(api->engine), g, &err) < 0)
+		call_fail_err(call, &err);
+	else
+		api_order(api, call, &c);
 }
 
 void api_guest_reset(void *ctx, struct call *call)

@@ -228,6 +228,8 @@ static int order_turns(const void *a, const void *b)
 		return x->priority > y->priority ? -1 : 1;
 	if (x->rank != y->rank)
 		return x->rank < y->rank ? -1 : 1;
+	if (x->reboots != y->reboots)
+		return x->reboots ? -1 : 1;
 	if (ran(x->guest) != ran(y->guest))
 		return ran(x->guest) ? -1 : 1;
 	for (int r = 0; r < COUNTED_MAX; r++)
@@ -272,6 +274,7 @@ void plan_work(struct work *w, const planner_guests *who)
 	w->steps = STEPS_MAX;
 	vec_each(g, who) {
 		vec_push(&turns, (struct turn){ .guest = *g, .priority = priority_of(w->p, *g), .at = (*g)->at,
+						.reboots = is_rebooting(w->p->m, (*g)->record),
 						.left = (*g)->at != NOWHERE && planner_left(w->p, *g) });
 		(*g)->wanted = (*g)->at == NOWHERE || plan_movable(w->p, *g);
 	}

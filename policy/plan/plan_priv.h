@@ -17,6 +17,7 @@ struct turn {
 	int64_t priority;	/* its own, or that of one that waits for it */
 	uint32_t rank;		/* of equal ones the lower first: they are waited for */
 	bool left;		/* by one that it must be with: runs, and has to follow before anything else takes that room */
+	bool reboots;		/* it has only just given up its room */
 	uint32_t at;		/* where it was in the beginning */
 };
 

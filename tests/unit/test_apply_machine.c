@@ -152,6 +152,11 @@ static void test_a_reboot_leaves_a_drained_node(void **state)
 	arena_is(a, "web", GUEST_STARTING, 2);
 }
 
+static int check_reboot(struct arena *a, const char *guest)
+{
+	return guest_check_reboot(a->m, arena_guest(a, guest), &a->err);
+}
+
 static void test_a_reboot_needs_a_node(void **state)
 {
 	struct arena *a = *state;
@@ -159,11 +164,11 @@ static void test_a_reboot_needs_a_node(void **state)
 	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
 	for (uint32_t node = 1; node <= 3; node++)
 		assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", node), 0);
-	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), -ENOSPC);
+	assert_int_equal(check_reboot(a, "web"), -ENOSPC);
 	assert_non_null(strstr(a->err.text, "n1: maintenance"));
 	arena_is(a, "web", GUEST_RUNNING, 1);
 	assert_int_equal(arena_kind(a, CMD_NODE_ACTIVATE, "", 3), 0);
-	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), 0);
+	assert_int_equal(check_reboot(a, "web"), 0);
 }
 
 static void test_a_reboot_checks_pending_changes(void **state)
@@ -173,10 +178,62 @@ static void test_a_reboot_checks_pending_changes(void **state)
 	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
 	need_node_3_next(a);
 	assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", 3), 0);
-	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), -ENOSPC);
+	assert_int_equal(check_reboot(a, "web"), -ENOSPC);
 	assert_non_null(strstr(a->err.text, "lacks uefi"));
 	assert_int_equal(arena_kind(a, CMD_NODE_ACTIVATE, "", 3), 0);
-	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), 0);
+	assert_int_equal(check_reboot(a, "web"), 0);
+}
+
+static void test_a_reboot_checks_order_rules(void **state)
+{
+	struct arena *a = *state;
+
+	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
+	arena_run(a, "db", 128, 2);
+	arena_rules(a, "order db stopped then web\n");
+	assert_int_equal(check_reboot(a, "web"), -ENOSPC);
+	arena_rules(a, "order db started then web\n");
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "db", 0), 0);
+	assert_int_equal(check_reboot(a, "web"), 0);
+}
+
+/* "stays" and "leaves" each need most of a node, and only the node of "stays" is open. */
+static void compete_for_node_2(struct arena *a)
+{
+	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
+	assert_int_equal(arena_ended(a, "web", END_POWEROFF), 0);
+	assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", 1), 0);
+	arena_run(a, "stays", ARENA_MEMORY * 2 / 3, 2);
+	arena_run(a, "leaves", ARENA_MEMORY * 2 / 3, 3);
+	assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", 3), 0);
+}
+
+static void test_a_rebooting_guest_keeps_its_room(void **state)
+{
+	struct arena *a = *state;
+
+	compete_for_node_2(a);
+	assert_int_equal(arena_ended(a, "leaves", END_CRASH), 0);
+	arena_rules(a, "priority leaves 1\n");
+	assert_int_equal(check_reboot(a, "stays"), -ENOSPC);
+	arena_rules(a, "priority leaves 0\n");
+	assert_int_equal(check_reboot(a, "stays"), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "stays", 0), 0);
+	assert_int_equal(arena_done(a, "stays", OP_STOP, NULL), 0);
+	arena_decide(a);
+	arena_is(a, "stays", GUEST_STARTING, 2);
+}
+
+static void test_two_reboots_count_room_once(void **state)
+{
+	struct arena *a = *state;
+
+	compete_for_node_2(a);
+	assert_int_equal(check_reboot(a, "stays"), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "leaves", 0), 0);
+	assert_int_equal(check_reboot(a, "stays"), -ENOSPC);
+	arena_rules(a, "priority stays 1\n");
+	assert_int_equal(check_reboot(a, "stays"), -EBUSY);
 }
 
 static void test_a_start_request_waits_for_its_node(void **state)
@@ -249,6 +306,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_a_reboot_needs_a_node, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_a_reboot_checks_pending_changes, setup,
 						teardown),
+		cmocka_unit_test_setup_teardown(test_a_reboot_checks_order_rules, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_rebooting_guest_keeps_its_room, setup,
+						teardown),
+		cmocka_unit_test_setup_teardown(test_two_reboots_count_room_once, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_a_start_request_waits_for_its_node, setup,
 						teardown),
 		cmocka_unit_test_setup_teardown(test_a_boot_ends_the_migration_key, setup,
