@@ -2,6 +2,7 @@
  * domus guest: orders about guests, followed until they are carried out. */
 #include "change.h"
 #include "facts.h"
+#include "cli/event_kind.h"
 #include "cli/follow.h"
 #include "guest_verbs.h"
 #include "cli/job/job.h"
@@ -38,6 +39,11 @@ static void say_why(const json_t *guest, struct buf *text)
 /* No process, none being made: nothing will come of it unless something else changes. */
 static bool stands_still(const struct follow *f, const json_t *guest)
 {
+	enum event_kind reason = cli_event_kind(guest, "reason_kind");
+
+	if (reason == EVENT_GUEST_WAITING_FOR_ROOM || reason == EVENT_GUEST_WAITING_FOR_TURN ||
+	    reason == EVENT_GUEST_WAITING_FOR_GROUP)
+		return false;
 	return (is(guest, "state", "stopped") || is(guest, "state", "recovering")) &&
 	       cli_int(guest, "operation") == 0 && f->now_us - f->began_us > NO_PLACE_US;
 }
