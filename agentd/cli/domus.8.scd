@@ -367,7 +367,7 @@ Rules control placement and recovery. *domus-rules*(5) describes the language.
 
 *node shutdown* [_NODE_] [*--stop*] [*--no-wait*]
 	Evacuate a node (default: this one) before it is powered off or rebooted. The command returns when the node is empty, or reports which guests remain and why (exit code 4).
-	*--stop* shuts the guests down instead of migrating them.
+	It warns like *drain*. *--stop* shuts the guests down instead of migrating them.
 
 *node activate* _NODE_
 	Leave maintenance mode, after a drain or a shutdown.
@@ -454,7 +454,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	Shut the guest down by ACPI, and power it off after the timeout in its definition. *--now* powers it off at once.
 
 *guest reboot* _GUEST_... [*--now*], *guest reset* _GUEST_... [*--force*]
-	*reboot* stops the guest like *stop*, and starts it with its pending changes, on the same node if it fits there. It is refused if no node could start the guest, for example with a local disk on a node in maintenance. *reset* presses the reset button.
+	*reboot* stops the guest like *stop*, and starts it with its pending changes, on the same node if it fits there. It is refused if the guest would not start again: for example with a local disk on a node in maintenance, or if a waiting guest of higher priority would take its room. *reset* presses the reset button.
 
 *guest pause* _GUEST_... [*--force*], *guest resume* _GUEST_... [*--no-wait*] [*--force*]
 	Pause the guest, or resume it.

@@ -132,7 +132,8 @@ def test_a_local_guest_on_a_drained_node(cluster):
     assert cluster.guest("bound")["state"] == "running"
 
     os.kill(cluster.processes("bound")[node][0], signal.SIGKILL)
-    assert "warning: bound is not running: waits for a node" in say(cluster, "node", "drain", node).stderr
+    for verb in ("drain", "shutdown"):
+        assert "warning: bound is not running: waits for a node" in say(cluster, "node", verb, node).stderr
     cluster.ask("node", "activate", node)
     cluster.wait_guest("bound", state="running")
     cluster.ask("guest", "destroy", "bound")

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
  * domus node drain and shutdown: both are done when no guest is left there. */
+#include "cli/event_kind.h"
 #include "cli/follow.h"
 #include "node_verbs.h"
 #include "cli/show.h"
@@ -22,7 +23,7 @@ struct emptying {
 	const char *node;
 	size_t left, moving;
 	int64_t changed_us;
-	bool drains;
+	bool stops;	/* --stop: guests are meant to be down */
 };
 
 static bool is_moving(const json_t *guest)
@@ -46,9 +47,11 @@ static bool is_at(const json_t *guest, const char *node)
 	return strcmp(cli_str(guest, "node"), node) == 0 || strcmp(cli_str(json_object_get(guest, "move"), "to"), node) == 0;
 }
 
+/* Waiting for a node to boot is what the rule `shutdown ... wait` asks for. */
 static bool lacks_node(const json_t *guest)
 {
-	return !*cli_str(guest, "node") && !strcmp(cli_str(guest, "desired"), "running");
+	return !*cli_str(guest, "node") && !strcmp(cli_str(guest, "desired"), "running") &&
+	       cli_event_kind(guest, "reason_kind") != EVENT_GUEST_WAITING_FOR_BOOT;
 }
 
 static bool any_is_being_placed(const json_t *guests, int64_t now_us)
@@ -100,10 +103,10 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 		left += is_at(guest, e->node);
 		moving += is_moving(guest) || (is_at(guest, e->node) && cli_int(guest, "drains_again_us") > f->now_us);
 	}
-	if (left == 0 && !(e->drains && any_is_being_placed(r->result, f->now_us)))
+	if (left == 0 && (e->stops || !any_is_being_placed(r->result, f->now_us)))
 		return FOLLOW_DONE;
 	if (left != e->left || moving != e->moving || !e->changed_us)
-		*e = (struct emptying){ e->node, left, moving, f->now_us, e->drains };
+		*e = (struct emptying){ e->node, left, moving, f->now_us, e->stops };
 	if (left == 0 && f->now_us - e->changed_us > PLACE_US)
 		return FOLLOW_DONE;
 	if (moving == 0 && f->now_us - e->changed_us > QUIET_US) {
@@ -181,7 +184,7 @@ void show_staying(struct cli *cli, const char *node)
 /* Orders it, and waits for it; @ordered and @done stand behind the node's name. */
 static int empty(struct cli *cli, const char *node, enum method method, json_t *params, const char *ordered, const char *done)
 {
-	struct emptying emptying = { .node = node, .drains = method == METHOD_NODE_DRAIN };
+	struct emptying emptying = { .node = node, .stops = cli_flag(cli, OPT_STOP) };
 	struct follow f = { .cli = cli,
 			    .method = METHOD_GUEST_LIST,
 			    .timeout_s = cli_flag(cli, OPT_WITH_DISKS) ? 100 * TIMEOUT_S : TIMEOUT_S,
@@ -198,10 +201,10 @@ static int empty(struct cli *cli, const char *node, enum method method, json_t *
 	if (ret == 0 && wait && !cli_bool(r.result, "alone")) {
 		reply_clear(&r);
 		ret = follow(&f, &r);
-		if (emptying.drains) {
+		if (method == METHOD_NODE_DRAIN)
 			show_staying(cli, node);
+		if (!emptying.stops)
 			warn_of_unplaced(cli, r.result);
-		}
 	}
 	if (ret == 0 && !cli_json(cli, &r))
 		fprintf(cli->io->out, "%s %s\n", node, wait ? outcome(&r, node, done) : ordered);
