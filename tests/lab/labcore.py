@@ -294,9 +294,10 @@ class Node(Place):
                 "corosync output": self.folder / "corosync.out", "first process": self.lab.switch.folder / "nodes.log"}
 
     def guests(self) -> list[int]:
-        """The QEMU processes of the node."""
-        return [pid for pid in self.processes()
-                if os.path.basename((arguments_of(pid) or [""])[0]).startswith("qemu-system-")]
+        """The QEMU processes of the node's guests. Those with which an agent probes the host have no UUID."""
+        def is_guest(arguments: list[str]) -> bool:
+            return "-uuid" in arguments and os.path.basename(arguments[0]).startswith("qemu-system-")
+        return [pid for pid in self.processes() if is_guest(arguments_of(pid))]
 
     def status(self) -> dict[str, object]:
         """What `lab status` shows of the node."""

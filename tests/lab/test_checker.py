@@ -10,7 +10,8 @@ import pytest
 
 from checker import SILENCE_S, Span, Watched, overlaps
 from labkit import PYTHON, Checker, Fetch, Lab, LabError, longest_gap, lost_acknowledged, wait_for
-from rawguest import RUN, RawGuest
+from labproc import arguments_of
+from rawguest import QEMU, RUN, RawGuest
 
 UUID = "0b4c5a52-7f0f-4c5e-9a55-00000000000a"
 OTHER = "0b4c5a52-7f0f-4c5e-9a55-00000000000b"
@@ -114,6 +115,15 @@ def test_a_watch_that_fails_is_no_verdict(watched: tuple[Lab, Checker], said: st
     wait_for(lambda: pid not in node.processes(), 10, "the checker does not hang up")
     with pytest.raises(LabError, match=words):
         checker.stop()
+
+
+def test_a_probe_of_the_host_is_not_a_guest(make_lab: Callable[..., Lab]) -> None:
+    """An agent runs one just after its start."""
+    node = make_lab(1, agents=False).node("n1")
+    probe = node.start("probe.out", QEMU, "-machine", "none", "-nodefaults", "-display", "none")
+    wait_for(lambda: arguments_of(probe)[:1] == [QEMU], 10, "the probe does not start")
+    guest = RawGuest(node, UUID)
+    assert node.guests() == [guest.pid] and probe in node.processes()
 
 
 def test_a_checker_that_ended_by_itself_is_no_verdict(watched: tuple[Lab, Checker]) -> None:
