@@ -32,6 +32,7 @@ static struct model *copy_after_stops(const struct model *m, const struct guest 
 	return copy;
 }
 
+/* @left is not named: the caller may have no right to see it. */
 static int refuse(struct planner *p, const struct guest *g, const struct guest *left,
 		  struct err *ret_err)
 {
@@ -39,9 +40,9 @@ static int refuse(struct planner *p, const struct guest *g, const struct guest *
 
 	if (left != g)
 		return err_set(ret_err, -EBUSY,
-			       "reboot %s: it keeps running, because %s is rebooting and would "
-			       "find no node; try again later",
-			       g->name, left->name);
+			       "reboot %s: it keeps running, because another guest is rebooting "
+			       "and would find no node; try again later",
+			       g->name);
 	if (planner_place(p, g->name, &(struct place_wish){ 0 }, why))
 		STRCPY(why, "another guest would take its room, or an order rule would delay it");
 	return err_set(ret_err, -ENOSPC,

@@ -234,6 +234,7 @@ static void test_two_reboots_count_room_once(void **state)
 	assert_int_equal(check_reboot(a, "stays"), -ENOSPC);
 	arena_rules(a, "priority stays 1\n");
 	assert_int_equal(check_reboot(a, "stays"), -EBUSY);
+	assert_null(strstr(a->err.text, "leaves"));
 }
 
 static void test_a_start_request_waits_for_its_node(void **state)
