@@ -23,7 +23,6 @@ struct emptying {
 	const char *node;
 	size_t left, moving;
 	int64_t changed_us;
-	bool stops;	/* --stop: guests are meant to be down */
 };
 
 static bool is_moving(const json_t *guest)
@@ -103,10 +102,10 @@ static enum verdict look(struct follow *f, const struct reply *r, struct buf *te
 		left += is_at(guest, e->node);
 		moving += is_moving(guest) || (is_at(guest, e->node) && cli_int(guest, "drains_again_us") > f->now_us);
 	}
-	if (left == 0 && (e->stops || !any_is_being_placed(r->result, f->now_us)))
+	if (left == 0 && (cli_flag(f->cli, OPT_STOP) || !any_is_being_placed(r->result, f->now_us)))
 		return FOLLOW_DONE;
 	if (left != e->left || moving != e->moving || !e->changed_us)
-		*e = (struct emptying){ e->node, left, moving, f->now_us, e->stops };
+		*e = (struct emptying){ e->node, left, moving, f->now_us };
 	if (left == 0 && f->now_us - e->changed_us > PLACE_US)
 		return FOLLOW_DONE;
 	if (moving == 0 && f->now_us - e->changed_us > QUIET_US) {
@@ -184,7 +183,7 @@ void show_staying(struct cli *cli, const char *node)
 /* Orders it, and waits for it; @ordered and @done stand behind the node's name. */
 static int empty(struct cli *cli, const char *node, enum method method, json_t *params, const char *ordered, const char *done)
 {
-	struct emptying emptying = { .node = node, .stops = cli_flag(cli, OPT_STOP) };
+	struct emptying emptying = { .node = node };
 	struct follow f = { .cli = cli,
 			    .method = METHOD_GUEST_LIST,
 			    .timeout_s = cli_flag(cli, OPT_WITH_DISKS) ? 100 * TIMEOUT_S : TIMEOUT_S,
@@ -203,7 +202,7 @@ static int empty(struct cli *cli, const char *node, enum method method, json_t *
 		ret = follow(&f, &r);
 		if (method == METHOD_NODE_DRAIN)
 			show_staying(cli, node);
-		if (!emptying.stops)
+		if (!cli_flag(cli, OPT_STOP))
 			warn_of_unplaced(cli, r.result);
 	}
 	if (ret == 0 && !cli_json(cli, &r))
