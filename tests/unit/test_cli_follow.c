@@ -12,6 +12,9 @@
 #define STOPPED GUEST("stopped", "stopped", "null", ",\"reason\":\"ordered by root\"")
 #define NO_PLACE \
 	GUEST("recovering", "running", "null", ",\"reason\":\"fits nowhere\",\"operation\":0")
+#define WAITS_FOR(what) \
+	GUEST("stopped", "running", "null", \
+	      ",\"reason\":\"waiting\",\"reason_kind\":\"guest.waiting-for-" what "\"")
 #define NODES(going, more) \
 	"[{\"name\":\"n1\",\"state\":\"online\"},{\"name\":\"n2\",\"state\":\"lost\"," \
 	"\"going\":" going more "}]"
@@ -77,6 +80,17 @@ static const struct story stories[] = {
 	    { "guest.show", 1000, NO_PLACE, 0 },
 	    { "events.wait", 2000, WAITED, 0 },
 	    { "guest.show", 5500, NO_PLACE, 0 } } },
+	/* These waits end without the user's help. */
+	{ "guest start web1",
+	  0,
+	  { { "guest.start", 0, "{\"index\":101}", 0 },
+	    { "guest.show", 6000, WAITS_FOR("room"), 0 },
+	    { "events.wait", 6100, WAITED, 0 },
+	    { "guest.show", 7000, WAITS_FOR("turn"), 0 },
+	    { "events.wait", 7100, WAITED, 0 },
+	    { "guest.show", 8000, WAITS_FOR("group"), 0 },
+	    { "events.wait", 8100, WAITED, 0 },
+	    { "guest.show", 9000, RUNNING, 0 } } },
 	{ "guest start web1",
 	  6,
 	  { { "guest.start", 0, "{\"index\":101}", 0 }, { "guest.show", 181000, STARTING, 0 } } },
