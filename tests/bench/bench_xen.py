@@ -70,7 +70,9 @@ def figure(values, unit):
 
 
 def measure(site, build):
-    first, _ = site.form()
+    first, _ = site.boot()
+    site.form()
+    site.ask("volume", "create", "web", "8M")
     for host in site.machines:
         host.sh(SSHD)
     define(first, "web")

@@ -27,7 +27,9 @@ def demonstrate(site):
     heading("1. Two Xen hosts and an arbiter")
     tell("The hosts are emulated, so all takes many times as long as on hardware. They share a volume group, and have no "
          "fence device: their watchdogs guard them. They need about two minutes to boot.")
-    first, second = site.form()
+    first, second = site.boot()
+    site.form()
+    site.ask("volume", "create", "web", "8M")
     run(first, "domus node list")
 
     heading("2. A domU starts")

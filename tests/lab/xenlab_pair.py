@@ -32,9 +32,13 @@ CUTS = {
 def machines(build):
     lab = XenSite(build)
     try:
-        first, _ = both = lab.form()
-        start_by_xl(first, "web", "web")
+        first, _ = both = lab.boot()
+        first.sh("lvcreate -L 8M -n web vg0")
+        start_by_xl(first, "web", "web")    # beside the ring, Xen's block script can exceed libxl's 40 s
         lab.counts()
+        first.sh("xl pause web")            # it shares one emulated CPU with dom0
+        lab.form()
+        first.sh("xl unpause web")
         domus(first, "guest adopt web")
         yield both
         figures.write(build, "xen", {"xen.double_runs": {"value": lab.witness.double_runs, "unit": "runs"},

@@ -31,9 +31,8 @@ class Host(XenMachine):
         """QEMU runs in the switch's namespace."""
         return self.lab.ring.switch.command(*super().command_line())
 
-    def up(self) -> None:
-        """With all daemons."""
-        super().up()
+    def start_daemons(self) -> None:
+        """They take much of dom0's CPU time."""
         conf = shlex.quote((self.lab.ring.node("n3").folder / "etc/corosync.conf").read_text())
         self.sh(f"mkdir -p /var/log/corosync /var/lib/corosync /run/domus; printf %s {conf} >/etc/corosync/corosync.conf; "
                 "modprobe i6300esb; mount -t cgroup2 none /sys/fs/cgroup")
@@ -104,27 +103,31 @@ class XenSite(XenLab):
             return node["state"] == "arbiter" or (node["guard"]["armed"] and node["guard"]["settled"] and offers)
         wait_for(lambda: all(map(is_ready, self.ask("guard", "status")["nodes"])), ORDER_S, "all nodes are guarded", 1)
 
-    def form(self) -> list[Machine]:
-        """One cluster, with the LUN as the pool default and the volume web."""
+    def boot(self) -> list[Machine]:
+        """Two hosts without Domus, and the volume group vg0 on their LUN."""
         self.ring.up(3, token=TOKEN_MS, guard=True, quorate=False)
         for number in (1, 2):
             self.ring.node(f"n{number}").power_off()
             self.ring.switch.shell(f"ip tuntap add xen{number} mode tap && ip link set xen{number} master br0 up")
-        first, second = self.up(2)
+        self.up(2)[0].sh(f"vgcreate vg0 {DISK}")
+        return self.machines
+
+    def form(self) -> None:
+        """Makes the booted hosts one cluster, with vg0 as the pool default."""
+        first, second = self.machines
+        for host in self.machines:
+            host.start_daemons()
         wait_for(lambda: self.ring.node("n3").quorum() == (True, 3), JOIN_S, "the ring forms", 0.5)
         for host in self.machines:
             wait_for(lambda: '"quorate":true' in host.run("/opt/domus status --json").out.replace(" ", ""), JOIN_S, "an agent", 1)
-        first.sh(f"vgcreate vg0 {DISK}")
         domus(first, "cluster init xen")
         domus(second, "cluster join")
         self.ask("cluster", "join", "--arbiter")
         self.ask("cluster", "timing", "steady", "--keep-token")
         self.ask("guard", "on")
         domus(first, "pool create default --lvm vg0")
-        self.ask("volume", "create", "web", "8M")
         self.wait_ready()
         self.witness.start()
-        return self.machines
 
     def owner(self) -> tuple[Machine, Machine]:
         """The host of the guest web, and the other one."""
@@ -139,6 +142,7 @@ class XenSite(XenLab):
                 host.power_off()
                 host.power_on()
                 host.up()
+                host.start_daemons()
         self.wait_ready()
 
     def down(self) -> None:
