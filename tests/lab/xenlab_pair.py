@@ -99,12 +99,14 @@ def test_an_hvm_guest_migrates_live(site):
     first, second = site.machines
     site.ask("guest", "stop", "web")
     define_hvm(first, "hvm")
-    site.ask("guest", "start", "hvm", "--on", "n1")
-    count, boot = stamp(first, "hvm")
-    site.ask("guest", "migrate", "hvm", "n2")
-    later, same = stamp(second, "hvm")
-    site.ask("guest", "destroy", "hvm")
-    site.ask("guest", "start", "web")
+    try:
+        site.ask("guest", "start", "hvm", "--on", "n1")
+        count, boot = stamp(first, "hvm")
+        site.ask("guest", "migrate", "hvm", "n2")
+        later, same = stamp(second, "hvm")
+    finally:
+        site.ask("guest", "destroy", "hvm")
+        site.ask("guest", "start", "web")
     assert later > count and same == boot
 
 
