@@ -234,6 +234,12 @@ static int hear_verdict(struct relay *r)
 	return 1;
 }
 
+/* After END only the source limits the time that the target takes to load. */
+static bool expects_signs_of_life(const struct relay *r)
+{
+	return r->conf->is_source || !r->ended;
+}
+
 static int watch_time(struct relay *r)
 {
 	const struct relay_conf *c = r->conf;
@@ -243,7 +249,7 @@ static int watch_time(struct relay *r)
 		r->ticked = r->now;
 		c->tick(c->ctx, r->bytes);
 	}
-	if (mono_diff_us(r->now, r->heard) > c->silence_us)
+	if (expects_signs_of_life(r) && mono_diff_us(r->now, r->heard) > c->silence_us)
 		return FAIL(r, -ETIMEDOUT, "the %s did not answer for %lld s", peer(r),
 			    (long long)(c->silence_us / US_PER_S));
 	if (c->stall_us && mono_diff_us(r->now, r->moved) > c->stall_us)

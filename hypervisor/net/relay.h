@@ -22,7 +22,7 @@ struct relay_conf {
 	int verdict;     /* the read end of a pipe, for relay_judge */
 	const char *key; /* in hexadecimal (stream_key.h); "": not encrypted */
 	uint64_t max_bytes_per_s; /* of the source; 0: no limit */
-	int64_t silence_us;       /* the other end sends a sign of life every second */
+	int64_t silence_us;       /* a sign of life comes each second, unless that end is done */
 	int64_t stall_us;         /* the longest time without progress; 0: no limit */
 	void (*tick)(void *ctx, uint64_t bytes); /* about every RELAY_TICK_US; may be NULL */
 	void *ctx;

@@ -178,6 +178,39 @@ static void test_each_end_hears_the_other_one_s_reason(void **state)
 	}
 }
 
+/* The target's signs of life show that its limit has passed. The source sends none after its end. */
+static void test_a_target_may_load_longer_than_the_silence_limit(void **state)
+{
+	static const char stream[] = RELAY_MAGIC "D\0\0\1xE\0\0\0";
+	struct end e = { .conf = { .key = "", .silence_us = 2 * US_PER_S } };
+	char alive[3][4];
+	int network[2];
+
+	(void)state;
+	assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM, 0, network), 0);
+	assert_int_equal(write(network[1], stream, sizeof(stream) - 1), sizeof(stream) - 1);
+	begin(&e, network[0]);
+	assert_int_equal(recv(network[1], alive, sizeof(alive), MSG_WAITALL), sizeof(alive));
+	relay_judge(e.judge, &(struct err){ 0 });
+	assert_int_equal(finish(&e), 0);
+	close(network[1]);
+}
+
+static void test_the_source_gives_up_on_a_target_that_never_loads(void **state)
+{
+	struct pair p = { .source.conf.stall_us = US_PER_S };
+	char data[4096];
+
+	(void)state;
+	connect_pair(&p, "", "");
+	relay_judge(p.source.judge, &(struct err){ 0 });
+	while (read(p.target.hypervisor, data, sizeof(data)) > 0)
+		continue;
+	pthread_join(p.writer, NULL);
+	assert_int_equal(finish(&p.source), -ETIMEDOUT);
+	assert_int_equal(finish(&p.target), -ECONNRESET);
+}
+
 static void test_bad_peers(void **state)
 {
 	static const struct {
@@ -213,6 +246,8 @@ int main(void)
 		cmocka_unit_test(test_keys_must_match),
 		cmocka_unit_test(test_a_cut_is_no_end),
 		cmocka_unit_test(test_each_end_hears_the_other_one_s_reason),
+		cmocka_unit_test(test_a_target_may_load_longer_than_the_silence_limit),
+		cmocka_unit_test(test_the_source_gives_up_on_a_target_that_never_loads),
 		cmocka_unit_test(test_bad_peers),
 	};
 
