@@ -32,6 +32,38 @@ static struct model *copy_after_stops(const struct model *m, const struct guest 
 	return copy;
 }
 
+/* A plan assumes that each guest becomes ready. One that runs without being ready, or has no agent, may never be. */
+static bool waits_for_unready(const struct model *m, const struct rule *rule, const struct guest *g)
+{
+	struct map_iter it = { 0 };
+	const struct guest *first;
+
+	if (rule->kind != RULE_ORDER || rule->until != UNTIL_READY || !set_holds(rule->after, g))
+		return false;
+	while ((first = map_next(m->lookup->awake, &it)))
+		if (first != g && set_holds(rule->guests, first) &&
+		    !plan_is_so_far(m, first, UNTIL_READY) &&
+		    (!first->guest_agent || first->state == GUEST_RUNNING ||
+		     first->state == GUEST_MIGRATING))
+			return true;
+	return false;
+}
+
+static int check_readiness(const struct model *m, const struct guest *g, struct err *ret_err)
+{
+	const struct rule *rule;
+
+	if (!m->rules)
+		return 0;
+	vec_each(rule, &m->rules->v)
+		if (waits_for_unready(m, rule, g))
+			return err_set(ret_err, -ENOSPC,
+				       "reboot %s: it keeps running, because the order rule in "
+				       "line %u would make it wait for a guest that is not ready",
+				       g->name, rule->line);
+	return 0;
+}
+
 /* @left is not named: the caller may have no right to see it. */
 static int refuse(struct planner *p, const struct guest *g, const struct guest *left,
 		  struct err *ret_err)
@@ -68,5 +100,5 @@ int guest_check_reboot(const struct model *m, const struct guest *g, struct err 
 		    !plan_refuge(p, left->name, false))
 			return refuse(p, g, left, ret_err);
 	}
-	return 0;
+	return check_readiness(after, model_guest(after, g->name), ret_err);
 }

@@ -197,6 +197,27 @@ static void test_a_reboot_checks_order_rules(void **state)
 	assert_int_equal(check_reboot(a, "web"), 0);
 }
 
+static void test_a_reboot_checks_readiness(void **state)
+{
+	struct arena *a = *state;
+	struct guest *db;
+
+	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
+	arena_run(a, "db", 128, 2);
+	arena_rules(a, "order db ready then web\n");
+	db = model_guest(a->m, "db");
+	db->guest_agent = true;
+	assert_int_equal(check_reboot(a, "web"), -ENOSPC);
+	assert_non_null(strstr(a->err.text, "line 1"));
+	assert_int_equal(check_reboot(a, "db"), 0);
+	db->ready = true;
+	assert_int_equal(check_reboot(a, "web"), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "db", 0), 0);
+	assert_int_equal(check_reboot(a, "web"), 0);
+	model_guest(a->m, "db")->guest_agent = false;
+	assert_int_equal(check_reboot(a, "web"), -ENOSPC);
+}
+
 /* "stays" and "leaves" each need most of a node, and only the node of "stays" is open. */
 static void compete_for_node_2(struct arena *a)
 {
@@ -308,6 +329,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_a_reboot_checks_pending_changes, setup,
 						teardown),
 		cmocka_unit_test_setup_teardown(test_a_reboot_checks_order_rules, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_reboot_checks_readiness, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_a_rebooting_guest_keeps_its_room, setup,
 						teardown),
 		cmocka_unit_test_setup_teardown(test_two_reboots_count_room_once, setup, teardown),
