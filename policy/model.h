@@ -251,7 +251,7 @@ struct guest {
 	bool ready;			/* it says so itself, since it runs (CMD_REPORT_READY); goes with it in migrations */
 	VEC(struct failure) failures;	/* the oldest first; of each node the newest 32 */
 	VEC(struct move_miss) misses;	/* by node; since level 5 */
-	uint32_t last_node;		/* where its last process ended: it may come back there (node_capacity.h); 0: not known; since level 5 */
+	uint32_t last_node;		/* where its last process ended: it may come back there (node_capacity.h); 0: not known, or it has grown; since level 5 */
 	uint32_t frozen_on;		/* the node that lost it by expiry (guard_left_frozen); since level 7 */
 	uint64_t unlocked;		/* epoch of a process that runs without image locks (guard_lacks_locks); since level 9 */
 	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */

@@ -154,6 +154,13 @@ void definition_take(struct guest *g, const struct guest *def)
 		vec_push(&g->wants, def->wants.v[i]);
 }
 
+void definition_adopt(const struct model *m, struct guest *g, const struct guest *def)
+{
+	if (m->level >= 9 && def->memory_mib > g->memory_mib)
+		g->last_node = 0;
+	definition_take(g, def);
+}
+
 const struct guest_volume *definition_volume_numbered(const struct guest *def, const char *number)
 {
 	for (size_t i = 0; i < def->volumes.n; i++)
@@ -196,7 +203,7 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 		STRCPY(g->name, c->guest->name);
 		map_put(m->guests, g->name, g);
 	}
-	definition_take(g, c->guest);
+	definition_adopt(m, g, c->guest);
 	definition_take_sent(g, c->guest);
 	g->defined = m->level >= 6 ? m->index : 0;
 	lookup_add_guest(m, g);

@@ -33,7 +33,7 @@ static void settle(struct model *m, struct guest *g, const struct guest *now,
 {
 	lookup_remove_guest(m, g);
 	if (now) {
-		definition_take(g, now);
+		definition_adopt(m, g, now);
 		keep(&g->next,
 		     strcmp(now->spec, then->spec) || strcmp(now->cpu, then->cpu) ? then : NULL);
 	}

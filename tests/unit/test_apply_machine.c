@@ -218,6 +218,20 @@ static void test_a_reboot_checks_readiness(void **state)
 	assert_int_equal(check_reboot(a, "web"), -ENOSPC);
 }
 
+static void test_a_grown_guest_needs_room_for_qemu(void **state)
+{
+	struct arena *a = *state;
+
+	assert_int_equal(order(a, (struct command){ .kind = CMD_LEVEL, .level = 9 }), 0);
+	arena_rules(a, "forbid db on node n2\nforbid db on node n3\n");
+	arena_run(a, "db", ARENA_MEMORY / 2, 1);
+	assert_int_equal(order(a, change(a, ARENA_MEMORY / 2, false)), 0);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web", 0), 0);
+	assert_int_equal(arena_done(a, "web", OP_STOP, NULL), 0);
+	arena_decide(a);
+	arena_is(a, "web", GUEST_STARTING, 2);
+}
+
 /* "stays" and "leaves" each need most of a node, and only the node of "stays" is open. */
 static void compete_for_node_2(struct arena *a)
 {
@@ -330,6 +344,8 @@ int main(void)
 						teardown),
 		cmocka_unit_test_setup_teardown(test_a_reboot_checks_order_rules, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_a_reboot_checks_readiness, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_a_grown_guest_needs_room_for_qemu, setup,
+						teardown),
 		cmocka_unit_test_setup_teardown(test_a_rebooting_guest_keeps_its_room, setup,
 						teardown),
 		cmocka_unit_test_setup_teardown(test_two_reboots_count_room_once, setup, teardown),
