@@ -30,8 +30,13 @@ PRODUCT = {"packaging": "packaging", "resource-agents": "resource-agents",
 BOARD = ("labboard.py", "guardkit.py")
 # The caller's ssh may know real hosts by the names of the lab's nodes. The first release's lab did not prevent that.
 NO_SSH = {"DOMUS_SSH": "", "DOMUS_HOST": ""}
-# These fail in the release itself if another test has used their lab before.
-ALONE = {"6b836c10": ["tests/lab/test_net.py::test_a_disk_with_secrets_is_plugged"]}
+# Other tests disturb these, so each runs by itself.
+ALONE = {"6b836c10": [
+    "tests/lab/test_net.py::test_a_disk_with_secrets_is_plugged",   # needs an unused lab
+    "tests/lab/test_migrate.py::test_a_client_does_not_notice",     # limits the client's gap to 2 s
+    "tests/lab/test_migrate.py::test_a_busy_guest",                 # its clients overload a slow guest
+    "tests/lab/test_reach.py::test_top_shows_all_nodes",            # fails if another lab changes the pool's free space
+]}
 NONE_CHOSEN = 5     # pytest's exit status
 Differences = Mapping[str, Mapping[str, str]]
 
