@@ -28,6 +28,8 @@ PRODUCT = {"packaging": "packaging", "resource-agents": "resource-agents",
            "agentd/update": "agentd/daemon/update", "agentd/install": "agentd/cli/install/media"}
 # These and lab_board.so know domus-guardd from inside. An older board would let it reach this machine's sleep switch.
 BOARD = ("labboard.py", "guardkit.py")
+# With an older one, the start of a TLS server takes a random time and can exceed the tests' limit.
+CERTIFICATES = "tests/unit/kit/certs.sh"
 # The caller's ssh may know real hosts by the names of the lab's nodes. The first release's lab did not prevent that.
 NO_SSH = {"DOMUS_SSH": "", "DOMUS_HOST": ""}
 # Other tests disturb these, so each runs by itself.
@@ -76,6 +78,7 @@ def prepare(release: str, build: Path) -> Path:
     allow_threads(tree / "tests/lab/conftest.py")
     for name in BOARD:
         shutil.copy(SOURCE / "tests/lab" / name, tree / "tests/lab")
+    shutil.copy(SOURCE / CERTIFICATES, tree / CERTIFICATES)
     for name, today in PRODUCT.items():
         shutil.rmtree(tree / name, ignore_errors=True)
         (tree / name).symlink_to(SOURCE / today)

@@ -432,9 +432,10 @@ static void key_in_common(void **state)
 	char text[1024];
 
 	snprintf(text, sizeof(text), "cd '%s' && umask 077 && mkdir right wrong && echo qemu:00112233445566778899aabbccddeeff >right/keys.psk &&\n"
-				     "echo qemu:ffeeddccbbaa99887766554433221100 >wrong/keys.psk", f->dir);
+				     "echo qemu:ffeeddccbbaa99887766554433221100 >wrong/keys.psk && cp -r right server &&\n"
+				     "openssl genpkey -genparam -algorithm DH -pkeyopt group:ffdhe2048 -out server/dh-params.pem", f->dir);
 	assert_int_equal(system(text), 0);
-	snprintf(text, sizeof(text), "tls-creds-psk,id=tls,endpoint=server,dir=%s/right", f->dir);
+	snprintf(text, sizeof(text), "tls-creds-psk,id=tls,endpoint=server,dir=%s/server", f->dir);
 	check_tls(f, text, "right", "wrong", "TLS handshake failed");
 }
 

@@ -19,3 +19,6 @@ sign() {
 }
 sign server extendedKeyUsage=serverAuth "subjectAltName=IP:$2"
 sign client extendedKeyUsage=clientAuth
+
+# Without this file a QEMU server searches for a prime at each start, which takes a random time.
+openssl genpkey -genparam -algorithm DH -pkeyopt group:ffdhe2048 -out server/dh-params.pem
