@@ -103,6 +103,10 @@ class Cluster:
         return wait_for(lambda: next((found for node in self.lab.nodes
                                       if (found := self.status(node).get("leader"))), None), SETTLE_S, "no leader")
 
+    def follower(self) -> str:
+        """The name of the last node that is not the leader. Any node may lead: it depends on which caught up first."""
+        return self.others(self.leader())[-1].name
+
     def node_state(self, name: str) -> dict:
         """What the cluster holds of a node."""
         return self.ask("node", "show", name)

@@ -597,9 +597,10 @@ def test_a_node_that_is_late_when_all_come_up(cluster: Cluster) -> None:
 
 def test_the_leader_crashes(cluster: Cluster) -> None:
     """Another node leads within seconds, and an order that was given in between is carried out once."""
-    cluster.run("web1", on="n3")
+    owner = cluster.follower()
+    cluster.run("web1", on=owner)
     leader, mark = cluster.leader(), cluster.mark()
-    assert leader != "n3"
+    assert leader != owner
     other = cluster.others(leader)[0]
     cluster.node(leader).crash()
     crashed = time.monotonic()

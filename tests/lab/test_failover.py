@@ -45,11 +45,12 @@ def recovered(cluster: Cluster, before: Fetch, told: int, lost: str, mark: int) 
     assert len(starts) == 1 and proofs and proofs[0] < starts[0], events
 
 
-@pytest.mark.parametrize("owner", ["n1", "n3"], ids=["and leader", "not leader"])
-def test_the_owner_crashes(cluster: Cluster, owner: str) -> None:
+@pytest.mark.parametrize("leads", [True, False], ids=["and leader", "not leader"])
+def test_the_owner_crashes(cluster: Cluster, leads: bool) -> None:
     """It is proven off at once, then its guest starts elsewhere with every count that was acknowledged."""
+    owner = cluster.leader() if leads else cluster.follower()
     before = cluster.run("web1", on=owner)
-    assert (cluster.leader() == owner) == (owner == "n1")
+    assert (cluster.leader() == owner) == leads
     client, mark = counting(cluster), cluster.mark()
     cluster.node(owner).crash()
     recovered(cluster, before, acknowledged(client), owner, mark)
@@ -195,9 +196,10 @@ def untouched(cluster: Cluster, before: Fetch, processes: dict[str, list[int]], 
     assert not [event for event in cluster.events(mark) if "being fenced" in event or "web1: starting" in event]
 
 
-@pytest.mark.parametrize("names", [["n1"], ["n3"], ["n1", "n2", "n3"]], ids=["leader", "other", "all"])
-def test_the_agent_is_killed_and_comes_back(cluster: Cluster, names: list[str]) -> None:
+@pytest.mark.parametrize("whose", ["leader", "other", "all"])
+def test_the_agent_is_killed_and_comes_back(cluster: Cluster, whose: str) -> None:
     """The guest is untouched meanwhile and adopted afterwards: it obeys again."""
+    names = {"leader": [cluster.leader()], "other": [cluster.follower()], "all": ["n1", "n2", "n3"]}[whose]
     owner = names[-1]
     before = cluster.run("web1", on=owner)
     processes, mark, client = cluster.processes("web1"), cluster.mark(), counting(cluster)

@@ -107,6 +107,24 @@ static void test_l10_a_leader_needs_its_own_gate(void **state)
 	world_free(w);
 }
 
+/* The lowest one's gate is shut for a moment while the next one's disk is late. */
+static void test_l10_the_highest_may_lead(void **state)
+{
+	struct world *w = world_cluster(103, 3);
+
+	(void)state;
+	world_ring(w, THREE, false);
+	until_said(w, MSG_OPEN);
+	set_gate(w, 1, false);
+	hold_disks(w, 2);
+	world_run(w, 2 * LEDGER_TICK_US);
+	hold_disks(w, 0);
+	set_gate(w, 1, true);
+	world_run(w, US_PER_S);
+	assert_leader(w, 3);
+	world_free(w);
+}
+
 /*
  * A stamp far ahead of the members' clocks is refused by all alike; a node whose clock is wrong
  * still gets its commands through, and an alarm.
@@ -217,6 +235,7 @@ int main(void)
 		cmocka_unit_test(test_l10_the_leader_stays),
 		cmocka_unit_test(test_l10_a_silent_leader_is_replaced),
 		cmocka_unit_test(test_l10_a_leader_needs_its_own_gate),
+		cmocka_unit_test(test_l10_the_highest_may_lead),
 		cmocka_unit_test(test_l11_stamps_far_ahead_are_refused),
 		cmocka_unit_test(test_l12_catching_up_in_parts),
 		cmocka_unit_test(test_l12_another_one_is_asked),
