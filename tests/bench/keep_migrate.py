@@ -26,7 +26,7 @@ from clusterkit import Cluster  # noqa: E402
 from labkit import Lab, Node, longest_gap  # noqa: E402
 from rawguest import RawGuest, web_guest  # noqa: E402
 
-RUNS = int(os.environ.get("RUNS") or 11)
+RUNS = int(os.environ.get("RUNS") or 31)
 BOOTS = 7
 RATIOS = {"gap_ratio_bare": ("gap", "bare_gap"), "total_ratio_virsh": ("total", "virsh_total"), "tls_cost": ("total", "plain_total"),
           "gap_ratio_alike": ("gap", "alike_gap")}
