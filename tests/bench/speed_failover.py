@@ -7,6 +7,8 @@ start   from then until QEMU has answered `cont`, for the last guest
 own     fence and start together
 boot    from then to the first page
 
+Before each crash, `domus plan fail` predicts the time until the last guest runs. A plan that is marked as guessed does not count.
+
 The 30 guests have a disk and a NIC, and nothing to boot. Arguments choose among the scenes.
 """
 
@@ -29,8 +31,9 @@ from demo_measure import Figures, log_time, ring_without, to_monotonic  # noqa: 
 from figures import write  # noqa: E402
 from labkit import Lab, Node, wait_for  # noqa: E402
 from pcmkkit import OPERATIONS, primitive  # noqa: E402
+from plan_errors import Errors, describe  # noqa: E402
 
-RUNS = int(os.environ.get("RUNS") or 7)
+RUNS = int(os.environ.get("RUNS") or 8)
 TOKENS = {"fast": 1000, "steady": 3000}
 # VirtualDomain finds the name only on a line of its own.
 BARE = """<domain type='qemu'>
@@ -130,10 +133,11 @@ def device_seconds(lab: Lab, node: Node) -> float:
     return time.monotonic() - began
 
 
-def crash(manager: Domus | Peer) -> dict[str, float]:
+def crash(manager: Domus | Peer, errors: Errors) -> dict[str, float]:
     cluster, node, parts = manager.cluster, manager.victim(), {}
     client = cluster.client(manager.names[0], page="/", every_ms=50) if len(manager.names) == 1 else None
     boot = client and client.wait_for_page(90).boot
+    plan = cluster.ask("plan", "fail", node.name) if isinstance(manager, Domus) else None
     began = time.time()
     node.crash()
     page = client and client.wait_for_page(90, other_than=boot).end - to_monotonic()
@@ -142,19 +146,23 @@ def crash(manager: Domus | Peer) -> dict[str, float]:
     ring, fenced, runs = ring_without(cluster.others(node.name), node, began), manager.fenced(node), max(manager.started(began))
     device = device_seconds(cluster.lab, node)
     manager.repair(node)
+    if plan:
+        print("fail", node.name, describe(plan, took_ms := (runs - began) * 1000), flush=True)
+        if not plan["guessed"]:
+            errors.add(plan, took_ms)
     if page:
         parts = {"boot": page - runs, "total": page - began}
     return {"ring": ring - began, "fence": fenced - ring - device, "start": runs - fenced, "own": runs - ring - device, **parts}
 
 
-def measure(lab: Lab, scene: str, figures: Figures) -> None:
+def measure(lab: Lab, scene: str, figures: Figures, errors: Errors) -> None:
     kind, profile, count = SCENES[scene]
     cluster = Cluster(lab)
     try:
         lab.up(3, token=TOKENS[profile], agents=kind is Domus)
         manager = kind(cluster, profile, count)
         for _ in range(RUNS):
-            for part, seconds in crash(manager).items():
+            for part, seconds in crash(manager, errors).items():
                 figures.add_ms(f"failover.{scene}.{part}_ms", seconds)
     finally:
         cluster.stop_clients()
@@ -163,9 +171,12 @@ def measure(lab: Lab, scene: str, figures: Figures) -> None:
 
 def main() -> None:
     lab, figures = Lab(f"speed-{os.getpid()}"), Figures()
-    for scene in sys.argv[1:] or SCENES:
-        measure(lab, scene, figures)
+    series = {scene: Errors(f"plan.fail_{scene}_") for scene in sys.argv[1:] or SCENES}
+    for scene, errors in series.items():
+        measure(lab, scene, figures, errors)
     summed = figures.summary()
+    for errors in series.values():
+        summed |= errors.summary()
     for name, scenes in RATIOS.items():
         ours, peer = (summed.get(f"failover.{scene}.own_ms") for scene in scenes)
         if ours and peer:

@@ -1,13 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
-"""`domus plan migrate` against the migration that follows, on links of 400 Mbit/s.
+"""`domus plan` against the migration or drain that follows, on links of 400 Mbit/s.
 
 Three guests of 1 GiB take random turns and targets. They rewrite 0, 4 and 12 MiB each second, and before every other turn one fills more memory.
 The first five migrations only teach; the third guest takes no part in them. The actual time is that of the whole command.
+Then a random node is drained, ten times. It has two or three of the guests.
 """
 
 from __future__ import annotations
 
-import math
 import os
 import random
 import sys
@@ -20,10 +20,12 @@ from clusterkit import Cluster  # noqa: E402
 from demo_measure import Figures  # noqa: E402
 from figures import write  # noqa: E402
 from labkit import Lab  # noqa: E402
+from plan_errors import Errors, describe  # noqa: E402
 from shellkit import Shell  # noqa: E402
 
 RUNS = int(os.environ.get("RUNS") or 20)
 LESSONS = 5
+DRAINS = 10
 LEAST_MS = 5000
 
 
@@ -45,39 +47,49 @@ def compare(cluster: Cluster, subject: str, *words: str) -> tuple[dict, float]:
     plan, began = cluster.ask("plan", *words), time.monotonic()
     cluster.ask(subject, *words, timeout=300)
     took = (time.monotonic() - began) * 1000
-    print(*words, f"took {took:.0f} ms, predicted {plan['ends_ms']} ({plan['ends_low_ms']} to {plan['ends_high_ms']})", flush=True)
+    print(*words, describe(plan, took), flush=True)
     return plan, took
 
 
-def migrate(guest: Shell, dice: random.Random, figures: Figures) -> None:
+def migrate(guest: Shell, dice: random.Random, figures: Figures, errors: Errors) -> None:
     target = dice.choice(guest.cluster.others(guest.do("show")["node"]))
     plan, took = compare(guest.cluster, "guest", "migrate", guest.name, target.name)
     [told], downtime = plan["guests"], guest.do("show")["last_move"]["downtime_ms"]
     print(f"  downtime {downtime} ms, predicted {told['down_ms']} ({told['down_low_ms']} to {told['down_high_ms']})")
     if took >= LEAST_MS:
-        figures.add("plan.error_percent", "%", 100 * abs(plan["ends_ms"] - took) / took)
-        figures.add("plan.time_in_range", "", plan["ends_low_ms"] <= took <= plan["ends_high_ms"])
+        errors.add(plan, took)
         figures.add("plan.downtime_in_range", "", told["down_low_ms"] <= downtime <= told["down_high_ms"])
         figures.add("plan.downtime_range_width", "times", told["down_high_ms"] / max(1, told["down_low_ms"]))
 
 
-def measure(cluster: Cluster) -> Figures:
+def drain(cluster: Cluster, guests: list[Shell], dice: random.Random, errors: Errors) -> None:
+    node = dice.choice(cluster.lab.nodes).name
+    for guest in dice.sample(guests, dice.choice((2, 3))):
+        if guest.do("show")["node"] != node:
+            guest.do("migrate", node)
+    errors.add(*compare(cluster, "node", "drain", node))
+    cluster.ask("node", "activate", node)
+
+
+def measure(cluster: Cluster) -> dict[str, dict[str, object]]:
     dice, figures = random.Random(int(os.environ.get("SEED") or 1)), Figures()
+    migrations, drains = Errors("plan."), Errors("plan.drain_")
     for node in cluster.lab.nodes:
         node.exec("tc", "qdisc", "replace", "dev", "uplink", "root", "tbf", "rate", "400mbit", "burst", "1mb", "latency", "20ms")
     guests = [create(cluster, *wishes) for wishes in (("idle", 128, 0), ("busy", 96, 12), ("late", 192, 4))]
     for lesson in range(LESSONS):
-        migrate(guests[lesson % 2], dice, Figures())
+        migrate(guests[lesson % 2], dice, Figures(), Errors(""))
     for run in range(RUNS):
         guest = dice.choice(guests)
         if run % 2:
             fill(guest, dice.choice((16, 48, 96)))
-        migrate(guest, dice, figures)
-    homes = [guest.do("show")["node"] for guest in guests]
-    plan, took = compare(cluster, "node", "drain", max(homes, key=homes.count))
-    figures.add("plan.drain_error_percent", "%", 100 * abs(plan["ends_ms"] - took) / took)
+        migrate(guest, dice, figures, migrations)
+    for _ in range(DRAINS):
+        drain(cluster, guests, dice, drains)
     print(cluster.lab.nodes[0].exec("domus", "plan", "history").stdout)
-    return figures
+    hits = figures.runs.pop("plan.downtime_in_range")
+    share = {"plan.downtime_in_range_percent": {"value": round(100 * sum(hits) / len(hits), 1), "unit": "%", "runs": len(hits)}}
+    return migrations.summary() | figures.summary() | share | drains.summary()
 
 
 def main() -> None:
@@ -85,13 +97,9 @@ def main() -> None:
     try:
         cluster.lab.up(3, agent_args=["--history-interval", "1"])
         cluster.form()
-        figures = measure(cluster)
+        summed = measure(cluster)
     finally:
         cluster.lab.down()
-    errors = sorted(figures.runs["plan.error_percent"])
-    shares = {f"{name}_percent": 100 * sum(figures.runs.pop(name)) / len(errors) for name in ("plan.time_in_range", "plan.downtime_in_range")}
-    shares["plan.error_p90_percent"] = errors[math.ceil(0.9 * len(errors)) - 1]
-    summed = figures.summary() | {name: {"value": round(value, 1), "unit": "%", "runs": len(errors)} for name, value in shares.items()}
     print(*(f"{name:34} {one}" for name, one in summed.items()), sep="\n")
     write(cluster.lab.build, "speed", summed)
 
