@@ -46,9 +46,15 @@ static bool is_missed(const struct model *m, const struct guest *g)
 	return to && owner_online(m, &g->move.target) && !to->shutdown && !to->fence_wanted && !to->fence_operation && g->desired == DESIRED_RUNNING;
 }
 
-static void count_failure(struct model *m, struct guest *g)
+/* That says nothing about the target. But if an operator cancels a drain's migration, the drain should try another node. */
+static bool is_withdrawn(const struct model *m, const struct guest *g, struct notice why)
 {
-	if (is_missed(m, g))
+	return m->level >= 9 && !g->move.drain && notice_kind(why) == EVENT_MIGRATION_CANCELLED;
+}
+
+static void count_failure(struct model *m, struct guest *g, struct notice why)
+{
+	if (is_missed(m, g) && !is_withdrawn(m, g, why))
 		miss_add(m, g, g->move.target.node);
 	g->move_failures++;
 	g->move_retry_us = m->time_us + ha_conf_default.drain_retry_us;
@@ -71,14 +77,14 @@ static void goes_on_at_source(struct model *m, struct guest *g, struct notice fa
 /* Nothing was sent yet, or the source runs again already. */
 static void failed_at_source(struct model *m, struct guest *g, struct notice why)
 {
-	count_failure(m, g);
+	count_failure(m, g, why);
 	goes_on_at_source(m, g, what_failed(m, g, why));
 }
 
 /* The target's process is ended by its executor, because it is no target any more. */
 static void cancel_sending(struct model *m, struct guest *g, struct notice why)
 {
-	count_failure(m, g);
+	count_failure(m, g, why);
 	if (g->move.phase == MOVE_SENDING)
 		STRCPY(g->move.failed, notice_store(m->level, what_failed(m, g, why)).text);
 	g->move.phase = MOVE_CANCELLING;

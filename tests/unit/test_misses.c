@@ -97,12 +97,35 @@ static void test_recovery(void **state)
 	arena_free(a);
 }
 
+static void test_a_cancel_counts_only_in_a_drain(void **state)
+{
+	struct arena *a = arena_new(2, false);
+	struct guest *g;
+
+	(void)state;
+	a->m->level = 9;
+	arena_run(a, "web1", 128, 1);
+	g = arena_guest(a, "web1");
+	assert_int_equal(arena_kind(a, CMD_GUEST_MIGRATE, "web1", 2), 0);
+	arena_decide(a);
+	assert_int_equal(target(a), 2);
+	assert_int_equal(arena_kind(a, CMD_GUEST_STAY, "web1", 0), 0);
+	assert_true(miss_until(g, 2) == 0);
+	assert_int_equal(arena_kind(a, CMD_NODE_DRAIN, "", 1), 0);
+	arena_decide(a);
+	assert_int_equal(target(a), 2);
+	assert_int_equal(arena_kind(a, CMD_GUEST_STAY, "web1", 0), 0);
+	assert_true(miss_until(g, 2) > a->m->time_us);
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_another_one),
 		cmocka_unit_test(test_longer_each_time),
 		cmocka_unit_test(test_recovery),
+		cmocka_unit_test(test_a_cancel_counts_only_in_a_drain),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
