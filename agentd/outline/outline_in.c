@@ -347,6 +347,8 @@ static const struct key guest_keys[] = {
 	{ "unrestored", FLAG, false },
 	{ "expired", FLAG, false },
 	{ "moved_us", TIME, false },
+	{ "migrates_to", NAME, false },
+	{ "migrates_mib_per_s", COUNT, false },
 	{ "since_us", TIME, false },
 	{ "restart_max", COUNT, false },
 	{ "restart_window_s", COUNT, false },
@@ -481,6 +483,23 @@ static int read_state(struct reading *r, json_t *item, struct guest *g)
 	return 0;
 }
 
+/* It was allowed when it began, so it is forced now. A guest that does not run has no migration. */
+static int read_migration(struct reading *r, json_t *item, struct guest *g)
+{
+	uint32_t to = 0;
+
+	if (read_node_name(r, item, "migrates_to", &to) < 0)
+		return -EINVAL;
+	if (!to || g->state != GUEST_RUNNING || g->desired != DESIRED_RUNNING)
+		return 0;
+	if (to == g->owner.node)
+		return FAULT(r, "\"migrates_to\" must be another node than \"node\"");
+	g->wants_move = g->manner.force = true;
+	g->wanted_node = to;
+	g->manner.mib_per_s = (uint32_t)key_number(item, "migrates_mib_per_s", 0);
+	return 0;
+}
+
 /* Saved memory gets a made-up volume, which a plan never deletes, and the guest's own definition. */
 static int read_offers(struct reading *r, json_t *item, struct guest *g)
 {
@@ -524,7 +543,8 @@ static int read_guest(struct reading *r, json_t *item, void *owner)
 	g->ran = key_bool(item, "ran", true);
 	g->guest_agent = key_bool(item, "guest_agent", false);
 	if (read_state(r, item, g) < 0 || read_past(r, item, g) < 0 ||
-	    read_facts(r, item, &g->facts) < 0 || read_needs(r, item, g) < 0)
+	    read_migration(r, item, g) < 0 || read_facts(r, item, &g->facts) < 0 ||
+	    read_needs(r, item, g) < 0)
 		return -EINVAL;
 	return read_disks(r, item, g) ?: read_offers(r, item, g);
 }

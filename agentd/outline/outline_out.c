@@ -7,6 +7,7 @@
 #include "outline_timed.h"
 #include "policy/device.h"
 #include "policy/job.h"
+#include "policy/limits.h"
 #include "policy/lookup.h"
 #include "policy/sites.h"
 #include "policy/guard.h"
@@ -14,7 +15,7 @@
 
 #include <string.h>
 
-/* What is under way is not part of an outline: it says where that will lead. */
+/* An outline has the result of what is in progress. A migration can take long, so it is written as a request. */
 static enum guest_state settled(const struct guest *g)
 {
 	static const enum guest_state ends[GUEST_STATE_MAX] = {
@@ -95,6 +96,19 @@ static void misses_out(struct jsonw *j, const struct model *m, const struct gues
 	}
 	if (count)
 		jsonw_array_end(j);
+}
+
+static void migration_out(struct jsonw *j, const struct model *m, const struct guest *g)
+{
+	uint32_t to = g->wants_move ? g->wanted_node : guest_coming_to(g);
+	bool runs = g->state == GUEST_RUNNING || g->state == GUEST_MIGRATING;
+
+	if (m->level < 9 || !runs || g->desired != DESIRED_RUNNING || !model_node(m, to) ||
+	    to == g->owner.node)
+		return;
+	if (move_mib_per_s(m, g))
+		jsonw_kv_u64(j, "migrates_mib_per_s", move_mib_per_s(m, g));
+	jsonw_kv_str(j, "migrates_to", model_node_name(m, to));
 }
 
 /* A pool that all nodes share keeps no guest from any node: it is left out, and so are its disks. */
@@ -195,6 +209,7 @@ static void guest_out(struct jsonw *j, const struct model *m, const struct guest
 	if (g->manager != MANAGER_DOMUS)
 		jsonw_kv_str(j, "manager", manager_text(g->manager));
 	jsonw_kv_u64(j, "memory_mib", g->memory_mib);
+	migration_out(j, m, g);
 	if (g->last_move.index && rule_is_measured(rules_first(m->rules, RULE_BALANCE)))
 		jsonw_kv_i64(j, "moved_us", g->last_move.time_us);
 	jsonw_kv_str(j, "name", g->name);

@@ -126,16 +126,6 @@ static bool lies_on_its_node(const struct model *m, const struct guest *g)
 	return true;
 }
 
-static bool was_started(const struct foretold *f, const char *guest)
-{
-	const struct foretold_step *s;
-
-	vec_each(s, &f->steps)
-		if (s->kind == CMD_GUEST_START && !strcmp(s->subject, guest))
-			return true;
-	return false;
-}
-
 static void note_after(struct play *p)
 {
 	struct foretold_guest *f;
@@ -147,7 +137,7 @@ static void note_after(struct play *p)
 			continue;
 		f->after = now->owner.node;
 		f->state = now->state;
-		if (now->timed.boot_ms && was_started(p->out, f->name))
+		if (now->timed.boot_ms && play_has_started(p->out, f->name))
 			f->boot_us = model_guest(p->from->m, f->name)->timed.boot_ms * US_PER_MS;
 		f->manager = now->manager;
 		f->left = play_is_down(now) || (now->manager == MANAGER_NOBODY && f->before && !f->after);
@@ -175,6 +165,7 @@ int play(const struct play_from *from, const struct whatif *what, struct foretol
 	int rc;
 
 	note_before(&p);
+	play_begin_requested(&p);
 	rc = give_orders(&p, what, ret_err);
 	if (rc == 0 && what->n_lost)
 		lose(&p, what);

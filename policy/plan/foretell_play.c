@@ -69,6 +69,16 @@ static void add_step(struct play *p, const struct command *c)
 	p->out->sum = mix(mix(mix(p->out->sum, command_kind_text(c->kind)), s->subject), NUM(s->to));
 }
 
+bool play_has_started(const struct foretold *f, const char *guest)
+{
+	const struct foretold_step *s;
+
+	vec_each(s, &f->steps)
+		if (s->kind == CMD_GUEST_START && !strcmp(s->subject, guest))
+			return true;
+	return false;
+}
+
 static bool is_step(const struct command *c)
 {
 	return (c->kind == CMD_GUEST_START && c->node) || c->kind == CMD_GUEST_STOP || c->kind == CMD_MOVE_BEGIN ||
@@ -200,6 +210,15 @@ static bool matters_when_ready(const struct play *p, const struct guest *g)
 	return false;
 }
 
+/* It has run for longer than a boot takes, and is not ready. Only a new start gives reason to expect that. */
+static bool is_overdue(const struct play *p, const char *name, struct prediction boot)
+{
+	const struct guest *g = model_guest(p->from->m, name);
+
+	return g && (g->state == GUEST_RUNNING || g->state == GUEST_MIGRATING) && !g->ready &&
+	       guest_placed_us(g) + boot.high_us < p->began_us && !play_has_started(p->out, name);
+}
+
 static void expect_ready(struct play *p)
 {
 	struct map_iter it = { 0 };
@@ -213,7 +232,8 @@ static void expect_ready(struct play *p)
 		STRCPY(due.ready, g->name);
 		due.takes = predict_step(p->from->m, TIMED_BOOT, g->name);
 		due.at_us = p->now_us + due.takes.us;
-		vec_push(&p->due, due);
+		if (!is_overdue(p, g->name, due.takes))
+			vec_push(&p->due, due);
 	}
 }
 
@@ -339,6 +359,18 @@ static bool decide(struct play *p)
 	any = out.commands.n > 0;
 	ha_out_free(&out);
 	return any;
+}
+
+void play_begin_requested(struct play *p)
+{
+	struct map_iter it = { 0 };
+	const struct guest *g;
+
+	while ((g = map_next(p->m->lookup->unsettled, &it)))
+		if (g->wants_move) {
+			decide(p);
+			return;
+		}
 }
 
 /* The leader's own clock decides this, not policy. INT64_MAX: nothing waits for it. */

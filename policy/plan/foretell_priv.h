@@ -49,8 +49,12 @@ void play_seen(const struct play *p);
 /* Time passes; who is down meanwhile is noted. */
 void play_pass(struct play *p, struct prediction time);
 void play_add_down(struct foretold_guest *f, struct prediction time);
+/* Migrations that are requested already begin, before anything is assumed. */
+void play_begin_requested(struct play *p);
 /* Policy decides and executors report, until all is at rest. */
 void play_on(struct play *p);
+/* One of the steps starts it. */
+bool play_has_started(const struct foretold *f, const char *guest);
 /* It is to run, and does not. */
 bool play_is_down(const struct guest *g);
 

@@ -202,12 +202,42 @@ static void test_order(void **state)
 	arena_free(a);
 }
 
+static void test_an_overdue_guest_is_not_expected(void **state)
+{
+	struct arena *a = three();
+	struct whatif loss = { .lost = (uint32_t[]){ 1 }, .n_lost = 1 };
+	struct command restart[] = { { .kind = CMD_GUEST_REBOOT, .name = "db1" } };
+	struct foretold f;
+
+	(void)state;
+	a->m->level = 9;
+	arena_guest(a, "db1")->guest_agent = true;
+	arena_rules(a, "order db1 ready then web1\n");
+	f = tell(a, &loss);
+	assert_false(guest(&f, "web1")->left);
+	foretold_free(&f);
+
+	arena_wait(a, 600 * US_PER_S);
+	f = tell(a, &loss);
+	assert_true(guest(&f, "web1")->left);
+	assert_non_null(strstr(guest(&f, "web1")->why, "until db1 is ready"));
+	foretold_free(&f);
+
+	loss.orders = restart;
+	loss.n_orders = 1;
+	f = tell(a, &loss);
+	assert_false(guest(&f, "web1")->left);
+	foretold_free(&f);
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_drain),	cmocka_unit_test(test_loss), cmocka_unit_test(test_no_majority),
 		cmocka_unit_test(test_no_room), cmocka_unit_test(test_lost_already),
 		cmocka_unit_test(test_refused), cmocka_unit_test(test_sum),  cmocka_unit_test(test_order),
+		cmocka_unit_test(test_an_overdue_guest_is_not_expected),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -50,6 +50,42 @@ static void test_plans_alike(void **state)
 	arena_free(a);
 }
 
+static int foretell_order(const struct model *m, struct command order, struct foretold *ret)
+{
+	struct whatif what = { .orders = &order, .n_orders = 1 };
+	struct err err;
+
+	return foretell(m, &ha_conf_default, m->time_us, &what, ret, &err);
+}
+
+static void test_a_migration_in_progress(void **state)
+{
+	struct command slow = { .kind = CMD_GUEST_MIGRATE, .name = "web1", .node = 2, .mib_per_s = 3 };
+	struct arena *a = arena_new(3, false);
+	_cleanup_(model_freep) struct model *copy = NULL;
+	struct foretold f;
+
+	(void)state;
+	a->m->level = 9;
+	arena_run(a, "web1", 300, 1);
+	assert_int_equal(arena_apply(a, &slow), 0);
+	arena_decide(a);
+	arena_is(a, "web1", GUEST_MIGRATING, 1);
+	copy = read_back(a->m);
+	assert_int_equal(foretell_order(copy, slow, &f), -EBUSY);
+
+	assert_int_equal(foretell_order(copy, (struct command){ .kind = CMD_NODE_DRAIN, .node = 1 }, &f), 0);
+	assert_int_equal(f.steps.n, 1);
+	assert_true(f.steps.v[0].anyway && f.ends_us >= 100 * US_PER_S);
+	foretold_free(&f);
+
+	assert_int_equal(foretell_order(copy, (struct command){ .kind = CMD_NODE_DRAIN, .node = 2 }, &f), 0);
+	assert_int_equal(f.steps.n, 2);
+	assert_true(f.steps.v[1].from == 2 && !f.steps.v[1].anyway);
+	foretold_free(&f);
+	arena_free(a);
+}
+
 /* Whatever a cluster has and lacks, its outline can be read: a node without a fence device, one that has not told its memory, ... */
 static void test_any_cluster(void **state)
 {
@@ -164,6 +200,7 @@ static void test_refused(void **state)
 		{ HEAD "\"nodes\":[{\"name\":\"n1\",\"memory_mib\":1},{\"name\":\"n1\",\"memory_mib\":1}],\"guests\":[]}", "another node" },
 		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":1,\"node\":\"n3\"}]}", "no such \"node\"" },
 		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":1,\"state\":\"running\"}]}", "has no \"node\"" },
+		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":1,\"node\":\"n1\",\"migrates_to\":\"n1\"}]}", "must be another node" },
 		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":0}]}", "memory" },
 		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":1,\"state\":\"lost\"}]}", "\"state\"" },
 		{ HEAD NODES "\"guests\":[{\"name\":\"a\",\"memory_mib\":1,\"failures\":[{\"node\":\"n1\",\"time_us\":-1,\"start\":true}]}]}",
@@ -185,6 +222,7 @@ static void test_refused(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_a_migration_in_progress),
 		cmocka_unit_test(test_plans_alike),
 		cmocka_unit_test(test_any_cluster),
 		cmocka_unit_test(test_null_is_absent),

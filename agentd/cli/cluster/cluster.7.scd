@@ -166,14 +166,15 @@ The times come from the cluster's own history. The range in brackets is meant to
 
 - A migration's time follows from the guest's memory in use, the rate at which it wrote memory in its last migration, and the speed of the last five migrations between these nodes, or else in the cluster. Parallel migrations share that speed. One of less than 16 MiB, or near its bandwidth limit, tells no speed. The plan does not tell whether a busy guest will be slowed down. Storage migrations are neither predicted nor recorded.
 - That time runs from the order until the guest runs on the target. *guest migrate* prints a shorter one: the hypervisor's, for sending the memory.
+- A migration in progress counts as if it began now.
 - Memory in use is measured by each migration, and for guests of 512 MiB or more with the history of load. Until then all memory counts.
 - A migration's downtime is the hypervisor's figure. A client also waits for the hand-over.
-- A fencing takes as long as the last ones of that node, or else of the others. A stop and a boot take as long as the guest's last one. A boot ends when the guest agent answers, so it is known only with *guest_agent*.
+- A fencing takes as long as the last ones of that node, or else of the others. A stop and a boot take as long as the guest's last one. A boot ends when the guest agent answers, so it is known only with *guest_agent*. A guest that is not ready after the longest expected boot is assumed to stay so, and guests that wait for it stay down.
 
 In JSON the ranges are *ends_low_ms* to *ends_high_ms*, and for each guest *down_low_ms* to *down_high_ms*. *boot_ms* comes on top of the downtime.
 
 *plan drain*
-	A migration that failed recently is expected to fail again, until *guest clear*. Before such a failure, the plan does not know that a node lacks a bridge, a kernel file or a route to a storage server.
+	A migration that failed recently is expected to fail again, until *guest clear*. A cancelled one counts as failed only if Domus began it by itself. Before such a failure, the plan does not know that a node lacks a bridge, a kernel file or a route to a storage server.
 
 *plan shutdown*
 	The plan assumes that the node does not come back. Guests that wait for it count as not running.

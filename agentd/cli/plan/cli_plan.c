@@ -80,6 +80,9 @@ static int load_model(struct cli *cli, const char *about, struct model **ret, st
 		return cli_error(cli, reply_exit_code(REPLY_NOT_QUORATE), "this node is in no cluster yet; see `domus status`");
 	if (from)
 		*ret_stamp = (struct reply){ .index = (*ret)->index, .age_ms = -1 };
+	/* An outline has the time of the last entry, which is long ago in a quiet cluster. */
+	if (ret_stamp->now_us > (*ret)->time_us)
+		(*ret)->time_us = ret_stamp->now_us;
 	return cli->options[OPT_RULES] ? take_rules(cli, *ret) : 0;
 }
 
