@@ -454,7 +454,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	Shut the guest down by ACPI, and power it off after the timeout in its definition. *--now* powers it off at once.
 
 *guest reboot* _GUEST_... [*--now*], *guest reset* _GUEST_... [*--force*]
-	*reboot* stops the guest like *stop*, and starts it with its pending changes, on the same node if it fits there. It is refused if the guest would not start again: for example with a local disk on a node in maintenance, if a waiting guest of higher priority would take its room, or if an order rule makes it wait for a guest that is not ready. This check needs ledger level 9. *reset* presses the reset button.
+	*reboot* stops the guest like *stop*, and starts it with its pending changes, on the same node if it fits there. It is refused if the guest would not start again: for example with a local disk on a node in maintenance, if a waiting guest of higher priority would take its room, or if an order rule makes it wait for a guest that is not ready. This check needs ledger level 9. If that other guest is itself starting or rebooting, the guest stops, and is down until the other is ready. *reset* presses the reset button.
 
 *guest pause* _GUEST_... [*--force*], *guest resume* _GUEST_... [*--no-wait*] [*--force*]
 	Pause the guest, or resume it.

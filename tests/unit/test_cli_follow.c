@@ -102,6 +102,14 @@ static const struct story stories[] = {
 	{ "guest start web1",
 	  7,
 	  { { "guest.start", 0, "{\"index\":101}", 0 }, { "guest.show", 0, "!gone", 0 } } },
+	/* The guest that an order rule puts first is rebooting too. */
+	{ "guest reboot web1",
+	  0,
+	  { { "guest.show", 0, RUNNING, 0 },
+	    { "guest.reboot", 0, "{\"index\":101}", 0 },
+	    { "guest.show", 9000, WAITS_FOR("guest"), 0 },
+	    { "events.wait", 9100, WAITED, 0 },
+	    { "guest.show", 20000, RUNNING, 0 } } },
 	/* The node is cut off while we wait: that is said at once, and not waited for for ever. */
 	{ "guest start web1",
 	  6,

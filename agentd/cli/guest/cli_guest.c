@@ -189,12 +189,16 @@ static int run_stop(struct cli *cli)
 		json_pack("{s:s, s:b}", "name", cli->args[0], "now", (int)cli_flag(cli, OPT_NOW)));
 }
 
-/* The time that it took to stop says nothing about whether it finds a place. */
+/*
+ * The time that it took to stop says nothing about whether it finds a place.
+ * A guest that it waits for is on its way, or the reboot would have been refused.
+ */
 static enum verdict rebooted_look(struct follow *f, const struct reply *r, struct buf *text)
 {
 	struct follow since_stop = *f;
+	bool waits = cli_event_kind(r->result, "reason_kind") == EVENT_GUEST_WAITING_FOR_GUEST;
 
-	since_stop.began_us = cli_int(r->result, "since_us");
+	since_stop.began_us = waits ? f->now_us : cli_int(r->result, "since_us");
 	return running_look(&since_stop, r, text);
 }
 
