@@ -65,6 +65,8 @@ def test_live_changes(cluster: Cluster, guest: Shell) -> None:
     at_once(guest.do("disk add", "live-disk1"))               # the restarted agent has seen it under a later epoch
     at_once(guest.do("disk remove", "live-disk2"))
     guest.until(DISKS, "vda vdb")
+    assert guest.do("set", "tablet=on")["pending"] == ["tablet false -> true"]
+    assert cluster.node("n1").exec("domus", "guest", "set", guest.name, "tablet=").stdout == f"the pending changes of {guest.name} are cancelled\n"
     assert guest.do("set", "vcpus=1", "tablet=on", "stop_timeout_s=50")["pending"] == ["tablet false -> true", "vcpus 2 -> 1"]
     guest.survive()
     boot, node, address = guest.boot(), guest.do("show")["node"], guest("readlink -f /sys/class/net/eth1/device/..")

@@ -112,6 +112,11 @@ def test_a_site_comes_and_changes(cluster):
     assert cluster.guest("db1")["spec"]["disks"] == [{**disk, "volume": new} for disk, new in zip(db1["spec"]["disks"], ("system", "more"))]
     shop.stays()
 
+    cluster.ask("volume", "create", "odd", "65540K")
+    odd = Folder(cluster, "odd", site="volume odd 64M\n").changes("diff", 1)
+    assert odd["differs", "volume", "default/odd"] == ["it has 67112960 bytes, not 67108864 bytes, and shrinking is not supported"]
+    cluster.ask("volume", "delete", "odd")
+
     cluster.ask("guest", "set", "db1", "stop_timeout_s=1")
     gone = Folder(cluster, "gone", site="guest db1 absent\nguest web1 absent\nalert night absent\nnode n1 rack=\n")
     assert gone.run("apply").returncode == 0

@@ -102,6 +102,8 @@ static void tell(struct change *c, const struct reply *after)
 				? "this guest was started by an older version, without hot-plug; "
 				: "",
 			c->name);
+	else if (!now.len && json_is_object(json_object_get(old, "next_spec")))
+		fprintf(cli->io->out, "the pending changes of %s are cancelled\n", c->name);
 	else if (!now.len)
 		fprintf(cli->io->out, "%s is unchanged\n", c->name);
 }

@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <fnmatch.h>
+#include <inttypes.h>
 #include <unistd.h>
 
 static bool same_place(const char *a, const char *b)
@@ -200,6 +201,15 @@ static int add(struct site_plan *p, struct statement *s, const struct wish *w)
 	return 0;
 }
 
+/* In bytes where rounding could hide the difference. */
+static void put_size(struct buf *out, uint64_t size, uint64_t other)
+{
+	if ((size > other ? size - other : other - size) < size / 100)
+		buf_printf(out, "%" PRIu64 " bytes", size);
+	else
+		text_bytes(out, size);
+}
+
 static void compare(struct site_plan *p, struct statement *s, const struct wish *w,
 		    const json_t *volume)
 {
@@ -210,8 +220,8 @@ static void compare(struct site_plan *p, struct statement *s, const struct wish 
 	uint64_t slack = strcmp(cli_str(pool, "backend"), "dir") ? (4 << 20) - 1 : 0;
 	_cleanup_(buf_free) struct buf has = { 0 }, wanted = { 0 };
 
-	text_bytes(&has, size);
-	text_bytes(&wanted, w->size);
+	put_size(&has, size, w->size);
+	put_size(&wanted, w->size, size);
 	if (size < w->size)
 		site_mind_resize(p, volume);
 	if (size < w->size && cli_int(volume, "templates"))
