@@ -17,13 +17,24 @@ static enum task_state migration_state(const struct model *m, const struct task 
 	return g && g->last_move.index > t->id ? TASK_DONE : TASK_FAILED;
 }
 
+static bool is_receiving(const struct model *m, const struct node *n)
+{
+	struct map_iter it = { 0 };
+	const struct guest *g;
+
+	while ((g = map_next(m->lookup->awake, &it)))
+		if (guest_coming_to(g) == n->id)
+			return true;
+	return false;
+}
+
 static enum task_state drain_state(const struct model *m, const struct task *t)
 {
 	const struct node *n = model_node_named(m, t->object.name);
 
 	if (!n || !n->drain)
 		return TASK_FAILED;
-	return node_owns_any(m, n) ? TASK_RUNNING : TASK_DONE;
+	return node_owns_any(m, n) || is_receiving(m, n) ? TASK_RUNNING : TASK_DONE;
 }
 
 static enum task_state backup_state(const struct model *m, const struct task *t)

@@ -321,6 +321,26 @@ static void test_migrations_and_drains_are_tracked(void **state)
 	arena_free(a);
 }
 
+static void test_a_drain_waits_for_an_arriving_guest(void **state)
+{
+	struct arena *a = begin();
+	uint64_t drain;
+
+	(void)state;
+	arena_run(a, "web", 64, 1);
+	APPLY(a, .kind = CMD_GUEST_MIGRATE, PERSON, .name = "web", .node = 2);
+	arena_decide(a);
+	APPLY(a, .kind = CMD_NODE_DRAIN, PERSON, .node = 2);
+	drain = a->m->index;
+	assert_non_null(task_find(a->m, drain));
+	arena_migrate(a, "web");
+	assert_int_equal(task_find(a->m, drain)->state, TASK_RUNNING);
+	arena_decide(a);
+	arena_migrate(a, "web");
+	assert_int_equal(task_find(a->m, drain)->state, TASK_DONE);
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -333,6 +353,7 @@ int main(void)
 		cmocka_unit_test(test_a_restore_refuses_starts_and_renames),
 		cmocka_unit_test(test_records_are_bounded),
 		cmocka_unit_test(test_migrations_and_drains_are_tracked),
+		cmocka_unit_test(test_a_drain_waits_for_an_arriving_guest),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
