@@ -10,7 +10,17 @@
 	"{\"name\":\"db1\",\"memory_mib\":8192,\"node\":\"n1\",\"last_move\":{\"total_ms\":12000,\"downtime_ms\":40}}," \
 	"{\"name\":\"mail\",\"memory_mib\":6000,\"node\":\"n3\"},{\"name\":\"web2\",\"memory_mib\":4096,\"node\":\"n2\"}," \
 	"{\"name\":\"new\",\"memory_mib\":9000,\"desired\":\"stopped\"}]}"
+#define THREE_NODES \
+	"{\"format\":\"domus-outline\",\"version\":1,\"index\":40,\"level\":9,\"time_us\":1767225600000000,\"nodes\":[" \
+	"{\"name\":\"n1\",\"memory_mib\":4096,\"fenced_by\":\"fence_ipmilan\"},{\"name\":\"n2\",\"memory_mib\":4096},{\"name\":\"n3\",\"memory_mib\":4096}],"
+#define WITH_DISKS THREE_NODES \
+	"\"pools\":[{\"name\":\"local\",\"seen\":[{\"node\":\"n1\",\"site\":1},{\"node\":\"n2\",\"site\":2}]}]," \
+	"\"guests\":[{\"name\":\"web\",\"memory_mib\":128,\"node\":\"n1\",\"migrates_to\":\"n2\",\"disks\":[{\"pool\":\"local\",\"site\":1}]}]}"
+#define UNREADY THREE_NODES \
+	"\"policy\":\"order db ready then web\",\"guests\":[{\"name\":\"web\",\"memory_mib\":128,\"node\":\"n1\"}," \
+	"{\"name\":\"db\",\"memory_mib\":128,\"node\":\"n2\",\"guest_agent\":true,\"ready\":false,\"since_us\":1767225600000000}]}"
 
+static const struct canned_answer ten_minutes_later[] = { { "outline", 600000, UNREADY, false }, { 0 } };
 static const struct canned_answer told[] = { { "outline", 0, OFFICE, false }, { 0 } };
 static const struct canned_answer told_old[] = { { "outline", 0, OFFICE, true }, { 0 } };
 static const struct canned_answer first_release[] = {
@@ -51,6 +61,9 @@ static void test_plans(void **state)
 		{ NULL, "plan fail n2 --from -", "{}" },
 		{ NULL, "plan fail n2 --from /nowhere", NULL },
 		{ told, "export", NULL },
+		{ NULL, "plan drain n2 --from -", WITH_DISKS },
+		{ NULL, "plan fail n1 --from -", UNREADY },
+		{ ten_minutes_later, "plan fail n1", NULL },
 	};
 	_cleanup_(buf_free) struct buf all = { 0 };
 

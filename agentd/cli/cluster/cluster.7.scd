@@ -166,7 +166,7 @@ The times come from the cluster's own history. The range in brackets is meant to
 
 - A migration's time follows from the guest's memory in use, the rate at which it wrote memory in its last migration, and the speed of the last five migrations between these nodes, or else in the cluster. Parallel migrations share that speed. One of less than 16 MiB, or near its bandwidth limit, tells no speed. The plan does not tell whether a busy guest will be slowed down. Storage migrations are neither predicted nor recorded.
 - That time runs from the order until the guest runs on the target. *guest migrate* prints a shorter one: the hypervisor's, for sending the memory.
-- A migration in progress counts as if it began now.
+- A migration in progress counts as if it began now. One that takes disks along is left out, with a warning.
 - Memory in use is measured by each migration, and for guests of 512 MiB or more with the history of load. Until then all memory counts.
 - A migration's downtime is the hypervisor's figure. A client also waits for the hand-over.
 - A fencing takes as long as the last ones of that node, or else of the others. A stop and a boot take as long as the guest's last one. A boot ends when the guest agent answers, so it is known only with *guest_agent*. A guest that is not ready after the longest expected boot is assumed to stay so, and guests that wait for it stay down.
@@ -194,7 +194,7 @@ Without _FACT_ and *--losses*, it checks the failures that a *reserve* rule prov
 ## Outlines
 
 *domus export* prints an outline: a JSON object with the nodes, the guests and their requirements, without secrets or definitions. *domus-api*(7) lists its members.
-*--from* _FILE_ plans for the cluster of an outline, and needs no agent; "-" is standard input. A hand-written outline needs only names and memory:
+*--from* _FILE_ plans for the cluster of an outline, and needs no agent; "-" is standard input. The plan begins at the outline's *time_us*, the time of the cluster's last change. A hand-written outline needs only names and memory:
 
 ```
 { "format": "domus-outline", "version": 1,

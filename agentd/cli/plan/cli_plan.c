@@ -11,6 +11,7 @@
 #include "cli/text.h"
 #include "cli/watch/watch.h"
 #include "policy/guard.h"
+#include "policy/sites.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -371,6 +372,19 @@ static int apply(struct cli *cli, struct wish *w)
 	return rc;
 }
 
+/* An outline has too little of the volumes to follow a storage migration. */
+static void warn_of_storage_migrations(struct cli *cli, const struct model *m)
+{
+	struct map_iter it = { 0 };
+	const struct guest *g;
+
+	while ((g = map_next(m->guests, &it)))
+		if (g->wants_move && sites_out_of_reach(m, g, g->wanted_node))
+			cli_error(cli, 0,
+				  "%s is migrating to %s with its disks, which this plan ignores",
+				  g->name, model_node_name(m, g->wanted_node));
+}
+
 static int tell(struct cli *cli, struct wish *w)
 {
 	struct whatif what = { .orders = &w->order, .n_orders = w->order.kind != COMMAND_KIND_INVALID, .lost = w->lost.v,
@@ -379,6 +393,7 @@ static int tell(struct cli *cli, struct wish *w)
 	struct err err;
 	struct left left;
 
+	warn_of_storage_migrations(cli, w->m);
 	if (foretell(w->m, &ha_conf_default, w->m->time_us, &what, &f, &err) < 0)
 		return cli_error(cli, reply_exit_code(reply_code_of_errno(err.code)), "%s", err.text);
 	if (w->order.kind == CMD_NODE_SHUTDOWN)	/* once the host is off */
