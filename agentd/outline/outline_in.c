@@ -347,6 +347,7 @@ static const struct key guest_keys[] = {
 	{ "unrestored", FLAG, false },
 	{ "expired", FLAG, false },
 	{ "moved_us", TIME, false },
+	{ "starts_on", NAME, false },
 	{ "migrates_to", NAME, false },
 	{ "migrates_mib_per_s", COUNT, false },
 	{ "since_us", TIME, false },
@@ -478,8 +479,9 @@ static int read_state(struct reading *r, json_t *item, struct guest *g)
 	if (needs_node(g->state) != (node != 0))
 		return FAULT(r, "its \"state\" is %s, and it has %s \"node\"",
 			     guest_state_text(g->state), node ? "a" : "no");
-	if (node)
-		seat(r, g, model_node(r->m, node), key_number(item, "since_us", 0));
+	if (!node)
+		return read_node_name(r, item, "starts_on", &g->wanted_node);
+	seat(r, g, model_node(r->m, node), key_number(item, "since_us", 0));
 	return 0;
 }
 

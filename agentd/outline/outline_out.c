@@ -111,6 +111,15 @@ static void migration_out(struct jsonw *j, const struct model *m, const struct g
 	jsonw_kv_str(j, "migrates_to", model_node_name(m, to));
 }
 
+/* A guest that reboots returns to its node. */
+static void start_out(struct jsonw *j, const struct model *m, const struct guest *g)
+{
+	uint32_t on = g->state == GUEST_STOPPING && g->reboots ? g->owner.node : g->wanted_node;
+
+	if (m->level >= 9 && settled(g) == GUEST_STOPPED && model_node(m, on))
+		jsonw_kv_str(j, "starts_on", model_node_name(m, on));
+}
+
 /* A pool that all nodes share keeps no guest from any node: it is left out, and so are its disks. */
 static void disks_out(struct jsonw *j, const struct model *m, const struct guest *g)
 {
@@ -224,6 +233,7 @@ static void guest_out(struct jsonw *j, const struct model *m, const struct guest
 	jsonw_kv_u64(j, "restart_window_s", g->restart_window_s);
 	if (placed && guest_placed_us(g))
 		jsonw_kv_i64(j, "since_us", guest_placed_us(g));
+	start_out(j, m, g);
 	jsonw_kv_str(j, "state", guest_state_text(state));
 	outline_guest_timed_out(j, g);
 	if (g->recovery == RECOVERY_PENDING)

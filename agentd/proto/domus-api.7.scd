@@ -159,9 +159,9 @@ A node
 A guest
 	{name, memory_mib, vcpus?, desired?, state?, node?, since_us?, facts?, needs?, restart_max?, restart_window_s?, ran?, guest_agent?, ready?, qcow2_disks?,
 	last_node?, home?, manager?, disks?:[{pool, site?}], failed_moves?:[{node, until_us}], failures?:[{node, time_us, start}], last_move?:{total_ms, downtime_ms},
-	cpu?, wants?, dropped?, hypervisor?, saved?:{cpu?, host?, dropped?}, unrestored?, expired?, moved_us?, migrates_to?, migrates_mib_per_s?, timed?:{used_mib?, dirty_kib_per_s?, retry_ms?, boot_ms?, stop_ms?}}.
+	cpu?, wants?, dropped?, hypervisor?, saved?:{cpu?, host?, dropped?}, unrestored?, expired?, moved_us?, starts_on?, migrates_to?, migrates_mib_per_s?, timed?:{used_mib?, dirty_kib_per_s?, retry_ms?, boot_ms?, stop_ms?}}.
 	_state_ is running (the default for a guest with a node), paused, io-error, stopped (the default for others), recovering or held. An operation in progress is written as
-	its result. A migration before its hand-over is written as the node _migrates_to_, with its bandwidth limit. _desired_ is running (the default), stopped or paused.
+	its result. A migration before its hand-over is written as the node _migrates_to_, with its bandwidth limit. _starts_on_ is the node of a reboot or of *start --on*. _desired_ is running (the default), stopped or paused.
 
 A recorded step, in the outline's list _timed_
 	{step, subject, time_us?, ms?, predicted_ms?, guessed?}, as in *plan history*. A migration also has from? and to? (ids of nodes), plain?, downtime_ms?,

@@ -86,6 +86,29 @@ static void test_a_migration_in_progress(void **state)
 	arena_free(a);
 }
 
+static void test_a_reboot_returns_to_its_node(void **state)
+{
+	struct arena *a = arena_new(3, false);
+	_cleanup_(model_freep) struct model *copy = NULL;
+	struct foretold f;
+	struct err err;
+
+	(void)state;
+	a->m->level = 9;
+	arena_run(a, "web1", 100, 1);
+	arena_run(a, "db1", 200, 2);
+	arena_run(a, "db2", 200, 3);
+	arena_run(a, "db3", 400, 1);
+	assert_int_equal(arena_kind(a, CMD_GUEST_REBOOT, "web1", 0), 0);
+	arena_decide(a);
+	copy = read_back(a->m);
+	assert_int_equal(foretell(copy, &a->conf, copy->time_us, &(struct whatif){ 0 }, &f, &err), 0);
+	assert_int_equal(f.steps.n, 1);
+	assert_int_equal(f.steps.v[0].to, 1);
+	foretold_free(&f);
+	arena_free(a);
+}
+
 /* Whatever a cluster has and lacks, its outline can be read: a node without a fence device, one that has not told its memory, ... */
 static void test_any_cluster(void **state)
 {
@@ -223,6 +246,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_migration_in_progress),
+		cmocka_unit_test(test_a_reboot_returns_to_its_node),
 		cmocka_unit_test(test_plans_alike),
 		cmocka_unit_test(test_any_cluster),
 		cmocka_unit_test(test_null_is_absent),
