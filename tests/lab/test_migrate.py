@@ -19,7 +19,7 @@ from typing import Callable, Iterator
 
 import pytest
 
-from clusterkit import REFUSED, Cluster, refusal
+from clusterkit import NOT_QUORATE, REFUSED, Cluster, refusal
 from labkit import (LabError, Node, WebClient, domus, get_page, guest_address, longest_gap, lost_acknowledged,
                     wait_for)
 from labproc import send_signal, stat_fields
@@ -58,6 +58,10 @@ class Trip:
     def move(self) -> dict:
         """Its migration, as far as it has come."""
         return self.seen()["move"] or {}
+
+    def cancel(self) -> bool:
+        """Cancels the migration, unless it is over. False: refused, as each change is while an agent joins."""
+        return self.node("leader").exec("domus", "guest", "migrate", "web1", "--cancel", check=False).returncode != NOT_QUORATE
 
 
 @pytest.fixture
@@ -169,7 +173,7 @@ def test_a_relay_fails(trip: Trip, end: str, signo: int) -> None:
     os.kill(pid, signo)
     if signo == signal.SIGSTOP:
         trip.node(end).agent("restart")
-        trip.node("leader").exec("domus", "guest", "migrate", "web1", "--cancel", check=False)
+        wait_for(trip.cancel, 30, "the cluster takes no command", 0.05)
     cluster.wait_guest(deadline_s=90, state="running", node=trip.source)
     wait_for(lambda: not any(map(relays, cluster.lab.nodes)), 60, "a relay is left")
     assert cluster.page().boot == trip.before.boot
