@@ -383,14 +383,15 @@ static void count_process(void *ctx, const struct sim_seen *seen)
 	++*(size_t *)ctx;
 }
 
-/* What the model says runs, and nothing else. */
-static bool processes_agree(struct world *w)
+/* What the model says runs, and nothing else. A migration's source ends a moment after the migration. */
+static bool processes_agree(struct world *w, void *ctx)
 {
 	const struct model *m = engine_model(world_engine(w, 1));
 	struct map_iter it = { 0 };
 	const struct guest *g;
 	size_t owned = 0, there = 0;
 
+	(void)ctx;
 	while ((g = map_next(m->guests, &it))) {
 		owned += g->owner.node != 0;
 		if (sim_world_running(world_guests(w), &g->uuid) != (g->state == GUEST_RUNNING))
@@ -459,10 +460,11 @@ static bool tasks_left_nothing(struct world *w)
 }
 
 /* A volume is open where its guest's process is, privately, and nowhere else. */
-static bool volumes_agree(const struct quiet *q)
+static bool volumes_agree(struct world *w, void *ctx)
 {
-	const struct model *m = engine_model(world_engine(q->w, 1));
-	const struct storage_world *disks = world_disks(q->w);
+	const struct quiet *q = ctx;
+	const struct model *m = engine_model(world_engine(w, 1));
+	const struct storage_world *disks = world_disks(w);
 
 	for (int64_t i = 1; i <= 2 * q->shape->guests; i++) {
 		struct cast_name volume = cast_name('v', i);
@@ -539,11 +541,11 @@ const char *settle(struct world *w, const struct shape *shape)
 		return "the replicas cannot be compared";
 	if (!world_until(w, same_state, &q, 100 * S))
 		return "the replicas differ";
-	if (!processes_agree(w))
+	if (!world_until(w, processes_agree, NULL, S))
 		return "what runs is not what the model says";
 	if (look_who_is_ready(w).early || !world_until(w, ready_is_told, &q, S))
 		return "who is ready is not who the model says";
-	if (!volumes_agree(&q))
+	if (!world_until(w, volumes_agree, &q, S))
 		return "what is open is not what the model says";
 	if (!tasks_left_nothing(w))
 		return "an ended task has left something behind";
