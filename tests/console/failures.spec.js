@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Failures, watched from n1's console.
-const { test, expect, domus, lab, button, choose, dialog, link, region, violations } = require("./kit");
+const { test, expect, domus, lab, button, choose, dialog, field, link, region, violations, visit } = require("./kit");
 
 test("a lost majority and a lost connection", async ({ page }) => {
   const outage = page.locator(".outage");
@@ -42,4 +42,37 @@ test("a host's crash, live and as a story", async ({ page }) => {
   await expect(story.locator("li > .state")).toContainText(["lost", "fenced", "restarted", "back"]);
   expect(await violations(page)).toEqual([]);
   await domus("guest migrate db1 n3");
+});
+
+const PIECE = 8 << 20;
+const SIZE = PIECE + 4096;
+
+/** Uploads a file of two pieces. Just before the second, the host gets 1,000 bytes from offset `at`. Returns the offsets that the page sends. */
+async function disturbUpload(page, name, at) {
+  const offsets = [];
+  const other = `bytes ${at}-${at + 999}/${SIZE}`;
+  const put = async ([url, range]) => (await fetch(url, { method: "PUT", headers: { "Content-Range": range }, body: new Uint8Array(1000) })).ok;
+  await page.route(`**/uploads/${name}`, async (route) => {
+    const range = route.request().headers()["content-range"];
+    if (range === other) return route.continue();
+    offsets.push(Number(/\d+/.exec(range)));
+    if (offsets.length === 2) expect(await page.evaluate(put, [route.request().url(), other])).toBe(true);
+    return route.continue();
+  });
+  await visit(page, "/storage");
+  await button(page, "Upload ISO or image").click();
+  await field(page, "Upload from this computer").setInputFiles({ name, mimeType: "application/octet-stream", buffer: Buffer.alloc(SIZE) });
+  return offsets;
+}
+
+test("an upload goes on when the browser repeats a broken piece", async ({ page }) => {
+  const offsets = await disturbUpload(page, "repeated.raw", PIECE);
+  await expect(field(page, "File")).toHaveValue("/uploads/repeated.raw");
+  expect(offsets).toEqual([0, PIECE, PIECE + 1000]);
+});
+
+test("an upload ends when another sender replaces it", async ({ page }) => {
+  const offsets = await disturbUpload(page, "replaced.raw", 0);
+  await expect(dialog(page).getByRole("alert")).toContainText("replaced.raw has 1000 of");
+  expect(offsets).toEqual([0, PIECE]);
 });
