@@ -30,14 +30,32 @@ void release_free(struct release *r)
 	free(r);
 }
 
-bool volumes_leave(const struct exec *x, const char *guest)
+static struct release *release_of(const struct exec *x, const char *guest)
 {
 	struct release *const *r;
 
 	vec_each(r, &x->releases)
 		if (!strcmp((*r)->guest, guest))
-			return true;
-	return false;
+			return *r;
+	return NULL;
+}
+
+bool volumes_leave(const struct exec *x, const char *guest)
+{
+	return release_of(x, guest);
+}
+
+/* The guest may have ended while a disk that it had lost was still being given back. Then that release reports the end. */
+static void tell_end(const struct release *r)
+{
+	struct release *other = release_of(r->x, r->guest);
+
+	if (other && !other->done) {
+		other->done = r->done;
+		other->end = r->end;
+	} else {
+		r->done(r->x, r->guest, &r->end);
+	}
 }
 
 static void release_done(struct release *r)
@@ -48,7 +66,7 @@ static void release_done(struct release *r)
 	STRCPY(guest, r->guest);
 	vec_drop(&x->releases, r);
 	if (r->done)
-		r->done(x, guest, &r->end);
+		tell_end(r);
 	release_free(r);
 	job_step_guest(x, guest);
 	x->conf.events->moved(x->conf.ctx);
