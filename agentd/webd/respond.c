@@ -19,8 +19,8 @@ static const struct {
 	{ REPLY_BAD_REQUEST, 400 }, { REPLY_DENIED, 403 },     { REPLY_DENIED, 401 },
 	{ REPLY_NOT_FOUND, 404 },   { REPLY_REFUSED, 409 },    { REPLY_EXISTS, 409 },
 	{ REPLY_BUSY, 409 },        { REPLY_BUSY, 429 },       { REPLY_CHANGED, 412 },
-	{ REPLY_FAILED, 422 },      { REPLY_KEY_REUSED, 422 }, { REPLY_NOT_QUORATE, 503 },
-	{ REPLY_NO_AGENT, 503 },    { REPLY_NO_AGENT, 502 },   { REPLY_UNKNOWN, 504 },
+	{ REPLY_FAILED, 422 },      { REPLY_KEY_REUSED, 422 }, { REPLY_NO_AGENT, 503 },
+	{ REPLY_NOT_QUORATE, 503 }, { REPLY_NO_AGENT, 502 },   { REPLY_UNKNOWN, 504 },
 };
 
 static const char *const defaults[][2] = {

@@ -131,6 +131,7 @@ class TestLimits:
             connection.sendall(head(api, "PUT /uploads/big", f"Content-Length: {len(data)}") + data[:9 * MIB])
             wait_for(lambda: api.request("GET", "/uploads/big").body.get("received") == 9 * MIB, 30, "it does not arrive", 0.05)
             web.cluster.node("n1").agent("restart")
+            assert b'"code":"no-agent"' in connection.recv(MIB)
         web.await_nodes()
         api("POST /volumes/default/big/import", image="/uploads/big", status=404)
         web.admin("GET /uploads/big", status=404)
