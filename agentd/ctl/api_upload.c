@@ -72,11 +72,17 @@ static struct spool_step *start(struct api *api, const char *step, const char *u
 				const char *name, const struct params *piece, struct err *ret_err)
 {
 	const struct number at = number_text(piece ? piece->at : 0),
-			    size = number_text(piece ? piece->size : 0);
-	const char *const argv[] = {
-		api->services.spool, step, api->services.uploads, user, name, at.text,
-		size.text,           NULL
-	};
+			    size = number_text(piece ? piece->size : 0),
+			    id = number_text(piece ? piece->index : 0);
+	const char *const argv[] = { api->services.spool,
+				     step,
+				     api->services.uploads,
+				     user,
+				     name,
+				     at.text,
+				     size.text,
+				     id.text,
+				     NULL };
 	const struct children *children = &api->services.children;
 	int pair[2] = { -1, -1 }, rc;
 	const struct child_spec spec = {

@@ -2,9 +2,12 @@
  * Uploads a stream. Each piece stays in memory until the node has it. */
 #include "https.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <poll.h>
+#include <string.h>
 #include <sys/param.h>
+#include <sys/random.h>
 #include <sys/socket.h>
 #include <time.h>
 
@@ -15,16 +18,26 @@
 struct piece {
 	const char *name, *data;
 	uint64_t at, end, size;
+	uint32_t id; /* the node refuses a piece for another sender's upload of this name */
 };
 
 static json_t *put(struct https *h, const struct piece *p, uint64_t from)
 {
+	_cleanup_(buf_free) struct buf target = { 0 };
 	char range[96];
 
+	buf_printf(&target, "%s?id=%" PRIu32, p->name, p->id);
 	snprintf(range, sizeof(range), "Content-Range: bytes %" PRIu64 "-%" PRIu64 "/%" PRIu64,
 		 from, p->end - 1, p->size);
-	return https_send(h, &(struct https_request){ "PUT", "/uploads/", p->name, range,
+	return https_send(h, &(struct https_request){ "PUT", "/uploads/", target.data, range,
 						      p->data + (from - p->at), p->end - from });
+}
+
+/* A complete upload has no ID. It may be ours only if our last piece was under way. */
+static bool is_last_of(const struct piece *p, const json_t *upload)
+{
+	return p->end == p->size && jsonr_u64(upload, "size") == p->size &&
+	       jsonr_u64(upload, "received") == p->size;
 }
 
 static json_t *resume(struct https *h, const struct piece *p)
@@ -32,8 +45,12 @@ static json_t *resume(struct https *h, const struct piece *p)
 	json_auto_t *state = p->at ? https_send(h, &(struct https_request){ "GET", "/uploads/",
 									    .name = p->name })
 				   : NULL;
-	uint64_t has = jsonr_u64(json_object_get(state, "result"), "received");
+	const json_t *there = json_object_get(state, "result");
+	uint64_t has = jsonr_u64(there, "received");
 
+	/* The node then words the refusal. */
+	if (there && jsonr_u64(there, "id") != p->id && !is_last_of(p, there))
+		return put(h, p, p->at);
 	return has < p->at || has >= p->end ? TAKE_PTR(state) : put(h, p, has);
 }
 
@@ -66,6 +83,9 @@ json_t *https_upload(struct https *h, const char *name, uint64_t size, int from)
 	json_t *reply = NULL;
 	ssize_t n;
 
+	if (getrandom(&p.id, sizeof(p.id), 0) < 0)
+		return translate_refusal(REPLY_FAILED, strerror(errno));
+	p.id |= 1;
 	while (p.end < size && jsonr_u64(json_object_get(reply, "result"), "received") == p.end &&
 	       (n = recv(from, data, MIN(PIECE_BYTES, size - p.end), MSG_WAITALL)) > 0) {
 		p.at = p.end;

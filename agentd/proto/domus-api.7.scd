@@ -127,7 +127,7 @@ TASK
 	_node_ is null for a task without a process. _cleaning_ is true while the leftovers of an ended task are being removed.
 
 UPLOAD
-	{name, size, received, complete, expires_us}; see *domus-users*(7).
+	{name, id, size, received, complete, expires_us}. id is 0 once it is complete; see *domus-users*(7).
 
 AUDIT
 	{time_us, node, user, account, sudo_user, credential, from, task, method, params, outcome, skipped?}. The method of a login is _login_. _skipped_ counts the refusals before it that have no record.

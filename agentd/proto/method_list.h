@@ -384,9 +384,10 @@ METHOD(UPLOAD_LIST, upload_list, "upload.list", OPERATE,
 METHOD(UPLOAD_SHOW, upload_show, "upload.show", OPERATE, "UPLOAD", NEEDS(NAME, name))
 METHOD(UPLOAD_WRITE, upload_write, "upload.write", OPERATE,
        "a socket comes with the reply. Send it the bytes from `at` on, shut it down for writing, "
-       "and read UPLOAD or {code, error}. size: of the whole. temporary: it is deleted when this "
-       "connection ends or begins another such",
-       NEEDS(NAME, name), SIZE, MAY_NUMBER(at, 0, INT64_MAX), MAY(BOOL, temporary))
+       "and read UPLOAD or {code, error}. size: of the whole. id: a later piece must have that "
+       "of the first. temporary: it is deleted when this connection ends or begins another such",
+       NEEDS(NAME, name), SIZE, MAY_NUMBER(at, 0, INT64_MAX),
+       MAY_NUMBER_AS("id", index, 0, UINT32_MAX), MAY(BOOL, temporary))
 METHOD(UPLOAD_DELETE, upload_delete, "upload.delete", OPERATE, "deletes it", NEEDS(NAME, name))
 METHOD(IMAGE_EXPORT, image_export, "image.export", ROOT, "to a file on the node that is asked",
        POOL, NEEDS(NAME, name), NEEDS(TEXT, path), MAY(NAME, format), KEY)

@@ -19,13 +19,14 @@
 #define SILENCE_S 60
 #define NICENESS  10
 
-enum { ARG_STEP = 1, ARG_TOP, ARG_USER, ARG_NAME, ARG_AT, ARG_SIZE, ARGS };
+enum { ARG_STEP = 1, ARG_TOP, ARG_USER, ARG_NAME, ARG_AT, ARG_SIZE, ARG_ID, ARGS };
 
 static void upload_json(struct jsonw *j, const struct spooled *u)
 {
 	jsonw_object(j);
 	jsonw_kv_bool(j, "complete", u->complete);
 	jsonw_kv_i64(j, "expires_us", u->expires * US_PER_S);
+	jsonw_kv_u64(j, "id", u->id);
 	jsonw_kv_str(j, "name", u->name);
 	jsonw_kv_u64(j, "received", u->received);
 	jsonw_kv_u64(j, "size", u->size);
@@ -66,7 +67,8 @@ static int run_delete(int directory, char **argv, struct jsonw *j, struct err *r
 static int run_write(int directory, char **argv, struct jsonw *j, struct err *ret_err)
 {
 	struct spooled u = { .size = strtoull(argv[ARG_SIZE], NULL, 10),
-			     .received = strtoull(argv[ARG_AT], NULL, 10) };
+			     .received = strtoull(argv[ARG_AT], NULL, 10),
+			     .id = (uint32_t)strtoul(argv[ARG_ID], NULL, 10) };
 	const struct timeval silence = { .tv_sec = SILENCE_S };
 	struct err err;
 	int file;

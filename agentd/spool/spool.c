@@ -22,7 +22,7 @@
 #define OF_DIRECTORY  (O_RDONLY | O_DIRECTORY | O_CLOEXEC)
 
 struct file_name {
-	char text[96];
+	char text[112];
 };
 
 static struct file_name file_of(const struct spooled *u)
@@ -32,7 +32,8 @@ static struct file_name file_of(const struct spooled *u)
 	if (u->complete)
 		STRCPY(name.text, u->name);
 	else
-		snprintf(name.text, sizeof(name.text), ".%" PRIu64 ".%s", u->size, u->name);
+		snprintf(name.text, sizeof(name.text), ".%" PRIu64 ".%" PRIu32 ".%s", u->size,
+			 u->id, u->name);
 	return name;
 }
 
@@ -70,6 +71,9 @@ static bool read_entry(int directory, char *file, struct spooled *ret)
 				 .complete = *file != '.' };
 	if (!ret->complete) {
 		ret->size = strtoull(file + 1, &file, 10);
+		if (*file++ != '.')
+			return false;
+		ret->id = (uint32_t)strtoul(file, &file, 10);
 		if (*file++ != '.')
 			return false;
 	}
@@ -224,6 +228,10 @@ static int reopen(int directory, const struct spooled *u, struct err *ret_err)
 			     u->name);
 	else if (spool_find(directory, u->name, &has, ret_err) < 0)
 		rc = -ENOENT;
+	else if (!has.complete && has.id != u->id)
+		rc = err_set(ret_err, -EINVAL,
+			     "%s is now another sender's upload; use another name, or begin again",
+			     u->name);
 	else if (file < 0 || has.received != u->received)
 		rc = err_set(ret_err, -EINVAL,
 			     "%s has %" PRIu64 " of %" PRIu64
@@ -295,6 +303,7 @@ static int settle(int directory, int file, struct spooled *u, struct err *ret_er
 	if (u->received == u->size && renameat(directory, file_of(u).text, directory, u->name) < 0)
 		return fail(ret_err);
 	u->complete = u->received == u->size;
+	u->id = u->complete ? 0 : u->id;
 	u->expires = ours.st_mtime + SPOOL_KEEP_S;
 	return 0;
 }

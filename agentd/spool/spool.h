@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The uploads of one user: a directory that only root can change. A complete upload is the file
- * NAME, and an incomplete one .SIZE.NAME, whose length is what has arrived. Names are checked by the
- * caller. All calls block. */
+ * NAME, and an incomplete one .SIZE.ID.NAME, whose length is what has arrived. Names are checked by
+ * the caller. All calls block. */
 #ifndef DOMUS_SPOOL_SPOOL_H
 #define DOMUS_SPOOL_SPOOL_H
 
@@ -19,6 +19,7 @@
 struct spooled {
 	char name[64];
 	uint64_t size, received; /* bytes */
+	uint32_t id;             /* its sender's choice; 0 if it has none, or is complete */
 	time_t expires;
 	bool complete;
 };
@@ -41,7 +42,7 @@ int spool_delete(int directory, const char *name, struct err *ret_err);
 /*
  * Prepares for the piece of @upload that begins at its member `received`. The first piece replaces
  * an upload of that name, and reserves all its space. Returns the locked file; or -ENOENT, -EINVAL
- * for another offset or size, -EBUSY while another piece arrives, -ENOSPC.
+ * for another ID, offset or size, -EBUSY while another piece arrives, -ENOSPC.
  */
 int spool_begin(int directory, const struct spooled *upload, struct err *ret_err);
 /*

@@ -47,16 +47,20 @@ test("a host's crash, live and as a story", async ({ page }) => {
 const PIECE = 8 << 20;
 const SIZE = PIECE + 4096;
 
-/** Uploads a file of two pieces. Just before the second, the host gets 1,000 bytes from offset `at`. Returns the offsets that the page sends. */
-async function disturbUpload(page, name, at) {
+/** Uploads a file of two pieces. Just before the second, the host gets another piece, with `id` or ours. Returns the offsets that the page sends. */
+async function disturbUpload(page, name, { at, length, id }) {
   const offsets = [];
-  const other = `bytes ${at}-${at + 999}/${SIZE}`;
-  const put = async ([url, range]) => (await fetch(url, { method: "PUT", headers: { "Content-Range": range }, body: new Uint8Array(1000) })).ok;
-  await page.route(`**/uploads/${name}`, async (route) => {
-    const range = route.request().headers()["content-range"];
-    if (range === other) return route.continue();
-    offsets.push(Number(/\d+/.exec(range)));
-    if (offsets.length === 2) expect(await page.evaluate(put, [route.request().url(), other])).toBe(true);
+  const range = `bytes ${at}-${at + length - 1}/${SIZE}`;
+  const put = async (piece) => (await fetch(piece.url, { method: "PUT", headers: { "Content-Range": piece.range }, body: new Uint8Array(piece.length) })).ok;
+  await page.route(`**/uploads/${name}?id=*`, async (route) => {
+    const sent = route.request().headers()["content-range"];
+    if (sent === range) return route.continue();
+    offsets.push(Number(/\d+/.exec(sent)));
+    const url = route
+      .request()
+      .url()
+      .replace(/\d+$/, (ours) => id ?? ours);
+    if (offsets.length === 2) expect(await page.evaluate(put, { url, range, length })).toBe(true);
     return route.continue();
   });
   await visit(page, "/storage");
@@ -66,13 +70,13 @@ async function disturbUpload(page, name, at) {
 }
 
 test("an upload goes on when the browser repeats a broken piece", async ({ page }) => {
-  const offsets = await disturbUpload(page, "repeated.raw", PIECE);
+  const offsets = await disturbUpload(page, "repeated.raw", { at: PIECE, length: 1000 });
   await expect(field(page, "File")).toHaveValue("/uploads/repeated.raw");
   expect(offsets).toEqual([0, PIECE, PIECE + 1000]);
 });
 
 test("an upload ends when another sender replaces it", async ({ page }) => {
-  const offsets = await disturbUpload(page, "replaced.raw", 0);
-  await expect(dialog(page).getByRole("alert")).toContainText("replaced.raw has 1000 of");
+  const offsets = await disturbUpload(page, "replaced.raw", { at: 0, length: PIECE + 1000, id: 7 });
+  await expect(dialog(page).getByRole("alert")).toContainText("replaced.raw is now another sender's upload");
   expect(offsets).toEqual([0, PIECE]);
 });

@@ -120,6 +120,20 @@ class TestClients:
         assert json.loads(run("logout", "--json"))["result"] == {"url": web.url()}
         run("status", status=7)
 
+    def test_domus_does_not_continue_another_senders_upload(self, web, tmp_path):
+        api, switch, size = web.client("operator"), web.cluster.lab.switch, 1 << 30
+        with open(tmp_path / "twin.raw", "wb") as disk:
+            disk.truncate(size)
+        command = switch.command(*as_client(web, "domus", "--url", web.url(), "image", "import", tmp_path / "twin.raw", "replaced"))
+        with subprocess.Popen(command, env=switch.environment(), stderr=subprocess.PIPE, text=True) as sender:
+            ours = wait_for(lambda: next((one for one in api("GET /uploads") if one["size"] == size), None), 30, "no upload begins", 0.02)
+            other = api.request("PUT", f"/uploads/{ours['name']}?id=2", b"other", {"Content-Range": f"bytes 0-4/{size}"}).body
+            said = sender.communicate(timeout=60)[1]
+        assert ours["id"] and (other["id"], other["received"]) == (2, 5)
+        assert sender.returncode and re.search("another sender|replaced meanwhile", said), said
+        api("GET /volumes/default/replaced", status=404)
+        api(f"PUT /uploads/a?id={1 << 32}", b"a", status=400)
+
     def test_fence_redfish(self, web):
         need("fence_redfish")
 

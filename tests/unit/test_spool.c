@@ -47,14 +47,19 @@ static int receive(struct fixture *f, int file, struct spooled *u, const char *d
 	return rc;
 }
 
+static int put_piece(struct fixture *f, struct spooled u, const char *data)
+{
+	int file = spool_begin(f->directory, &u, NULL);
+
+	return file < 0 ? file : receive(f, file, &u, data);
+}
+
 static int put(struct fixture *f, const char *name, uint64_t at, uint64_t size, const char *data)
 {
 	struct spooled u = { .size = size, .received = at };
-	int file;
 
 	STRCPY(u.name, name);
-	file = spool_begin(f->directory, &u, NULL);
-	return file < 0 ? file : receive(f, file, &u, data);
+	return put_piece(f, u, data);
 }
 
 static void expect_content(struct fixture *f, const char *name, const char *data)
@@ -99,6 +104,23 @@ static void test_two_senders(void **state)
 	expect_content(f, "a", "new!");
 }
 
+static void test_senders_in_step(void **state)
+{
+	struct spooled first = { .name = "1.a", .size = 4, .id = 1 },
+		       second = { .name = "1.a", .size = 4, .id = UINT32_MAX }, u;
+	struct fixture *f = *state;
+
+	assert_int_equal(put_piece(f, first, "ol"), 0);
+	assert_int_equal(put_piece(f, second, "ne"), 0);
+	assert_int_equal(spool_find(f->directory, "1.a", &u, NULL), 0);
+	assert_int_equal(u.id, second.id);
+	first.received = second.received = 2;
+	assert_int_equal(put_piece(f, first, "d!"), -EINVAL);
+	assert_int_equal(put(f, "1.a", 2, 4, "xx"), -EINVAL);
+	assert_int_equal(put_piece(f, second, "w!"), 0);
+	expect_content(f, "1.a", "new!");
+}
+
 static void test_number_and_expiry(void **state)
 {
 	struct fixture *f = *state;
@@ -124,6 +146,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(test_pieces, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_two_senders, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_senders_in_step, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_number_and_expiry, setup, teardown),
 	};
 

@@ -312,7 +312,8 @@ ROUTE(METHOD, GET, "/uploads/{name}", NULL, UPLOAD_SHOW, "Upload",
       NAMED("upload_show", "show how much of an upload has arrived"))
 ROUTE(UPLOAD, PUT, "/uploads/{name}", NULL, UPLOAD_WRITE, "Upload",
       NAMED("upload_write", "upload a file, or with Content-Range its next piece"),
-      TAKES(OWN(NAME, name, true)))
+      TAKES(OWN(NAME, name, true),
+	    OWN(NUMBER, id, false, "a random number below 2^32, the same for all pieces")))
 ROUTE(METHOD, DELETE, "/uploads/{name}", NULL, UPLOAD_DELETE, "Nothing",
       NAMED("upload_delete", "delete an upload"))
 

@@ -171,6 +171,8 @@ enum param_place route_place(const struct route *r, const struct route_param *p)
 	for (const char *at = r->path; (at = strchr(at, '{')); at++)
 		if (!strncmp(at + 1, p->name, len) && at[len + 1] == '}')
 			return PLACE_PATH;
+	if (r->kind == ROUTE_UPLOAD)
+		return PLACE_QUERY;
 	if (r->body)
 		return strcmp(r->body, p->name) != 0 ? PLACE_QUERY : PLACE_BODY;
 	return p == &plan || !strcmp(r->verb, "GET") || !strcmp(r->verb, "DELETE") ? PLACE_QUERY

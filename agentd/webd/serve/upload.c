@@ -129,8 +129,10 @@ void serve_upload(struct exchange *x)
 		x->state = mem_dup(&(struct piece){ .length = length }, sizeof(struct piece));
 		x->clear = clear;
 		exchange_ask(x, METHOD_UPLOAD_WRITE,
-			     json_pack("{s:s, s:I, s:I}", "name", jsonr_str(x->values, "name"),
-				       "at", (json_int_t)at, "size", (json_int_t)(size ?: length)),
+			     json_pack("{s:s, s:O*, s:I, s:I}", "name",
+				       jsonr_str(x->values, "name"), "id",
+				       json_object_get(x->values, "id"), "at", (json_int_t)at,
+				       "size", (json_int_t)(size ?: length)),
 			     accepted);
 	}
 }
