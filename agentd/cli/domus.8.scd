@@ -778,7 +778,8 @@ These codes are stable.
 :< outcome unknown: the wait timed out, or the node lost quorum for more than 10 s during it. The request may
    still complete; the message says how or where to check
 |  *7*
-:< no agent answers on this node
+:< no agent answers on this node. If it went away during a wait, the accepted request may still complete; see
+   *domus task list* and *domus events*
 |  *8*
 :< permission denied
 |  *130*, *143*

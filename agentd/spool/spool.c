@@ -228,9 +228,15 @@ static int reopen(int directory, const struct spooled *u, struct err *ret_err)
 			     u->name);
 	else if (spool_find(directory, u->name, &has, ret_err) < 0)
 		rc = -ENOENT;
-	else if (!has.complete && has.id != u->id)
+	else if (has.complete)
 		rc = err_set(ret_err, -EINVAL,
-			     "%s is now another sender's upload; use another name, or begin again",
+			     "%s is complete, perhaps with another sender's file; import it with "
+			     "your sha256, or begin at 0",
+			     u->name);
+	else if (has.id != u->id)
+		rc = err_set(ret_err, -EINVAL,
+			     "%s is now another sender's upload, or this piece lacks its id; use "
+			     "another name, or begin again",
 			     u->name);
 	else if (file < 0 || has.received != u->received)
 		rc = err_set(ret_err, -EINVAL,

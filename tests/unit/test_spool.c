@@ -109,6 +109,7 @@ static void test_senders_in_step(void **state)
 	struct spooled first = { .name = "1.a", .size = 4, .id = 1 },
 		       second = { .name = "1.a", .size = 4, .id = UINT32_MAX }, u;
 	struct fixture *f = *state;
+	struct err err;
 
 	assert_int_equal(put_piece(f, first, "ol"), 0);
 	assert_int_equal(put_piece(f, second, "ne"), 0);
@@ -118,6 +119,8 @@ static void test_senders_in_step(void **state)
 	assert_int_equal(put_piece(f, first, "d!"), -EINVAL);
 	assert_int_equal(put(f, "1.a", 2, 4, "xx"), -EINVAL);
 	assert_int_equal(put_piece(f, second, "w!"), 0);
+	assert_int_equal(spool_begin(f->directory, &first, &err), -EINVAL);
+	assert_non_null(strstr(err.text, "another sender's file"));
 	expect_content(f, "1.a", "new!");
 }
 

@@ -60,7 +60,7 @@ The node fetches such a URL with its own netrc, and follows the server's redirec
 # UPLOADS
 
 An upload belongs to its user, and is on one node, below _/var/lib/domus/uploads_. For more room, mount a file system there or make that path a symbolic link.
-Uploads leave 1 GiB of their file system free, or a tenth of a small one. A user has up to 64 on a node. One is deleted a day after its last write; *domus* deletes its own after the import.
+Uploads leave 1 GiB of their file system free, or a tenth of a small one. A user has up to 64 on a node. One is deleted a day after its last write; *domus* deletes its own after the import, if it can still reach the node.
 
 # GROUPS
 
