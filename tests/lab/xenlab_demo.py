@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """make demo-xen: a real domU is started, migrated live, and recovered after its host's crash."""
 
+import signal
 import sys
 import time
 
@@ -62,7 +63,11 @@ def main():
     site = XenSite(build_folder())
     try:
         return 0 if demonstrate(site) else 1
+    except KeyboardInterrupt:
+        print("demo-xen: interrupted", file=sys.stderr)
+        return 128 + signal.SIGINT
     finally:
+        signal.signal(signal.SIGINT, signal.SIG_IGN)
         site.down()
 
 
