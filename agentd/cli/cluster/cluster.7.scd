@@ -76,7 +76,7 @@ These commands delete the node's vote, its record and its fence device. Each req
 # DRAIN AND SHUTDOWN
 
 *node drain* puts a node into maintenance mode and live-migrates its guests away. It lists the volumes that exist only on this node.
-Maintenance mode persists across reboots, until *node activate*.
+Maintenance mode lasts until *node activate*: across reboots, and also if the drain exits with 4 because guests remain.
 
 *node shutdown* prepares a node for power-off or reboot. The node accepts no more guests until it has booted again, or until *node activate*.
 Its guests migrate by default. A *shutdown* rule (*domus-rules*(5)) can make them stop and start elsewhere, or stop and wait for the node.
