@@ -16,6 +16,7 @@ sys.dont_write_bytecode = True
 import consolekit  # noqa: E402
 import echoguest  # noqa: E402
 from clusterkit import Cluster  # noqa: E402
+from demo import interrupted, on_signals  # noqa: E402
 from labcore import SOURCE  # noqa: E402
 from labkit import Lab, LabError  # noqa: E402
 
@@ -69,8 +70,7 @@ def serve(lab, listener):
 
 def main():
     lab = Lab("demo-web")
-    for number in (signal.SIGTERM, signal.SIGHUP):
-        signal.signal(number, signal.default_int_handler)
+    on_signals(interrupted)
     try:
         serve(lab, socket.create_server(("127.0.0.1", int(os.environ.get("PORT") or 0))))
     except KeyboardInterrupt:
@@ -78,7 +78,7 @@ def main():
     except (LabError, OSError) as error:
         sys.exit(f"demo-web: {error}")
     finally:
-        signal.signal(signal.SIGINT, signal.SIG_IGN)
+        on_signals(signal.SIG_IGN)
         lab.down()
 
 

@@ -6,6 +6,7 @@ import signal
 import sys
 import time
 
+from demo import interrupted, on_signals
 from demo_text import heading, say, shown, tell
 from labcore import build_folder
 from labproc import wait_for
@@ -61,13 +62,14 @@ def demonstrate(site):
 
 def main():
     site = XenSite(build_folder())
+    on_signals(interrupted)
     try:
         return 0 if demonstrate(site) else 1
     except KeyboardInterrupt:
         print("demo-xen: interrupted", file=sys.stderr)
         return 128 + signal.SIGINT
     finally:
-        signal.signal(signal.SIGINT, signal.SIG_IGN)
+        on_signals(signal.SIG_IGN)
         site.down()
 
 
