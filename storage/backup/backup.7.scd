@@ -54,7 +54,7 @@ A disk is copied in full when it is new or has grown, when the guest has a new n
 
 Backups use copy-before-write: a block is backed up before the guest may overwrite it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s.
 
-A migration, a start, a stop or any change of the guest's devices or volumes interrupts a backup, which restarts afterwards. It also restarts after a restart of domus-agentd or the loss of the node. So a *backup create* that loses its agent exits with 7 while the backup continues; find it in *task list*, and wait for it with *task wait*. Ctrl-C and *backup cancel* cancel it.
+A migration, a start, a stop or any change of the guest's devices or volumes interrupts a backup, which restarts afterwards. It also restarts after a restart of domus-agentd or the loss of the node. So a *backup create* that loses its agent exits with 7 while the backup continues; find it in *task list*, and wait for it with *task wait*. Ctrl-C and *backup cancel* cancel a backup.
 
 # JOBS AND SCHEDULES
 
