@@ -21,7 +21,7 @@ state with a warning. Output ends with the index of the last change that the nod
 Root, members of the group *domus*, and users with a role or a token may run *domus*; see *domus-users*(7). A member of that group can stop, migrate and destroy every guest,
 and can terminate an agent, so add only trusted accounts. Anything that could read files or run code on the nodes requires root.
 
-Text files must be UTF-8, with or without a byte order mark, and may have any line endings. UTF-16 is refused. Error messages point out a
+Text files must be UTF-8, with or without a byte order mark, and may have any line endings. UTF-16 is refused, except in other hypervisors' definitions (*domus-formats*(7)). Error messages point out a
 no-break space, long dash or curly quote that replaces the ASCII character.
 
 Ctrl-C ends the wait for a start, stop, reboot, migration or drain; the request still stands. Commands that copy volumes are tasks: Ctrl-C cancels them, and a hang-up does not. See *domus-task*(7).

@@ -18,7 +18,7 @@ domus guest export web1 --format libvirt > web1.xml
 
 # DESCRIPTION
 
-*domus guest define* and *create* detect a file's format from its content. The file may be in UTF-8, UTF-16, Windows-1252, or the encoding that a .vmx or XML file declares, with any line endings.
+*domus guest define* and *create* detect a file's format from its content. Domus's own JSON must be in UTF-8. Another hypervisor's file may be in UTF-8, UTF-16, Windows-1252, or the encoding that a .vmx or XML file declares, with any line endings.
 *Stop the guest in the other hypervisor first*, and prevent it from starting there again. Domus cannot see it there.
 
 Each setting that is dropped or changed is reported on standard error, with its line. Warnings come first: they concern what the guest sees, such as a disk controller
