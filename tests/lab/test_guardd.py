@@ -63,11 +63,19 @@ class Host:
         self.guardd = self.spawn("rest", *labboard.guardd_command(self.build, self.board, self.run, guests or self.cgroup / "guests"))
         self.connect()
 
-    def connect(self) -> None:
+    def dial(self) -> bool:
         self.link = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         self.link.settimeout(10)
-        wait_for(lambda: self.link.connect_ex(str(self.run / "guard.sock")) == 0, 10, "guardd does not listen")
-        self.hear()
+        with contextlib.suppress(FileNotFoundError, ConnectionRefusedError, ConnectionResetError):
+            self.link.connect(str(self.run / "guard.sock"))
+            self.hear()
+            return True
+        self.link.close()
+        return False
+
+    def connect(self) -> None:
+        """Dials again after a reset, as the agent does: a child of the last guardd holds the old socket until it first runs."""
+        wait_for(self.dial, 10, "guardd does not answer")
 
     def hear(self) -> State:
         self.state = State.of(self.link.recv(1024))
@@ -100,7 +108,7 @@ class Host:
         return []
 
     def wait_for_holder(self) -> None:
-        """Until the watchdog's holder has first run, it also holds guardd's socket, and nobody answers there."""
+        """The next guardd can take the watchdog from its holder only after that has first run."""
         holder, = struct.unpack_from("i", (self.run / "guard.state").read_bytes())
         wait_for(lambda: os.listdir(f"/proc/{holder}/fd") == ["0"], 30, "the holder keeps more than the watchdog")
 
