@@ -24,6 +24,7 @@ sys.path[:0] = [str(Path(__file__).parents[1] / "lab"), str(Path(__file__).paren
 import figures  # noqa: E402
 from backupkit import Kept  # noqa: E402
 from clusterkit import Cluster  # noqa: E402
+from host_memory import touch_free_memory  # noqa: E402
 from labkit import Lab, domus, wait_for  # noqa: E402
 from shellkit import Shell  # noqa: E402
 
@@ -46,6 +47,7 @@ def timed_cold(guest: Kept, deed: Callable[[], object]) -> float:
     for path in [*guest.place.glob("*/*/*.qcow2"), guest.cluster.disk(guest.name)]:
         with path.open() as file:
             os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
+    touch_free_memory()
     return timed(deed)
 
 

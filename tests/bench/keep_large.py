@@ -17,6 +17,7 @@ import figures  # noqa: E402
 from bench_ocf import DOMAIN, WithLibvirt  # noqa: E402
 from clusterkit import Cluster  # noqa: E402
 from guest import kernel  # noqa: E402
+from host_memory import touch_free_memory  # noqa: E402
 from keep_migrate import total  # noqa: E402
 from labkit import Lab, wait_for  # noqa: E402
 from shellkit import INIT, initrd  # noqa: E402
@@ -61,8 +62,10 @@ def measure(cluster: Cluster, load: str) -> dict[str, list[float]]:
     start_both(cluster, load)
     for run in range(RUNS):
         for name, node in zip(("total", "plain_total")[::-1 if run % 2 else 1], (n2, n1)):
+            touch_free_memory()
             found[name].append(total(lambda: n1.exec("domus", "guest", "migrate", load, node.name, *["--plain"] * (name != "total"))))
         uri = f"qemu+tcp://{target.name}/system"
+        touch_free_memory()
         found["virsh_tls_total"].append(total(lambda: source.exec("virsh", "migrate", "--live", "--unsafe", "--tls", "peer", uri)))
         source, target = target, source
     source.exec("virsh", "destroy", "peer")
