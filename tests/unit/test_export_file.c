@@ -158,7 +158,7 @@ static void check_refused(struct fixture *f, int code, const char *why)
 	export_content_free(&c);
 }
 
-/* One bit anywhere, one byte less or more, is found. */
+/* One bit anywhere, and one byte less or more that is no white space at the end, is found. */
 static void test_changed(void **state)
 {
 	struct fixture *f = *state;
@@ -179,13 +179,35 @@ static void test_changed(void **state)
 		export_content_free(&c);
 		text[i] ^= 4;
 		put(f->path, text, i);
-		assert_int_equal(export_read(f->path, &c, &err), -EBADMSG);
+		assert_int_equal(export_read(f->path, &c, &err), i == len - 1 ? 0 : -EBADMSG);
 		export_content_free(&c);
 	}
-	text[len] = ' ';
+	text[len] = '}';
 	put(f->path, text, len + 1);
 	check_refused(f, -EBADMSG, "its checksum is wrong");
 	mem_freep(&text);
+}
+
+static void test_white_space_at_the_end(void **state)
+{
+	static const char *const ends[] = { "", "\n\n", " \t\r\n\r\n" };
+	struct fixture *f = *state;
+	_cleanup_(mem_freep) char *text = NULL;
+	size_t len;
+
+	write_file(f);
+	text = slurp(f->path, &len);
+	for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
+		struct export_content c;
+		struct err err;
+
+		strcpy(text + len - 1, ends[i]);
+		put(f->path, text, strlen(text));
+		if (export_read(f->path, &c, &err) < 0)
+			fail_msg("%s", err.text);
+		assert_string_equal(c.snapshot, SNAPSHOT);
+		export_content_free(&c);
+	}
 }
 
 /* The state that people read must be the one that the digest is of, though the file's sum be right. */
@@ -283,6 +305,7 @@ int main(void)
 		WITH(test_read_back),
 		WITH(test_any_head),
 		WITH(test_changed),
+		WITH(test_white_space_at_the_end),
 		WITH(test_another_state),
 		WITH(test_not_ours),
 		WITH(test_replaced_at_the_end_only),

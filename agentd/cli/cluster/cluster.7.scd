@@ -243,8 +243,6 @@ The file is a JSON object. Its checksums prevent editing.
 |  *sha256*
 :< the SHA-256 of everything before it
 
-An export that has lost its final newline is refused as damaged; add the newline again.
-
 ## All ledgers are lost
 
 *ledger import* works like *cluster init*, but starts from the exported state. Run it on exactly *one* blank node that has its former id and name.

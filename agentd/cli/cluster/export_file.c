@@ -297,6 +297,14 @@ static json_t *parse_head(const struct buf *text)
 	return root;
 }
 
+/* Editors and clipboards add or drop white space at the end. We write one newline there. */
+static void restore_end(struct buf *text)
+{
+	while (text->len && memchr(" \t\n", text->data[text->len - 1], 3))
+		text->len--;
+	buf_char(text, '\n');
+}
+
 int export_read(const char *path, struct export_content *ret, struct err *ret_err)
 {
 	struct buf text = { 0 };
@@ -309,6 +317,7 @@ int export_read(const char *path, struct export_content *ret, struct err *ret_er
 	if (r == 0 && saved_clean(&text, &err) < 0)
 		r = err_set(ret_err, -EBADMSG, "%s: %s", path, err.text);
 	if (r == 0) {
+		restore_end(&text);
 		ret->root = parse_head(&text);
 		r = take(path, &text, ret, ret_err);
 	}
