@@ -100,6 +100,10 @@ int spec_parse(const char *text, size_t len, struct guest_spec **ret_spec, struc
 	if (sign)
 		return err_set(ret_err, -EINVAL, "guest specification: line %d, column %d: %s: %s",
 			       je.line, je.column, sign->name, sign->remedy);
+	if (!root && json_error_code(&je) == json_error_invalid_utf8)
+		return err_set(ret_err, -EINVAL,
+			       "guest specification: line %d is not UTF-8: save the file as UTF-8",
+			       je.line);
 	if (!root)
 		return err_set(ret_err, -EINVAL, "guest specification: line %d, column %d: %s",
 			       je.line, je.column, je.text);

@@ -302,6 +302,7 @@ static void test_signs(void **state)
 		{ "// web1\n{}", "JSON has no comments" },
 		{ "{\"name\":\"a\",\n}", "a comma follows the last item" },
 		{ "", "the text is empty" },
+		{ "{\n\"name\":\"M\xfcller\"}", "line 2 is not UTF-8: save the file as UTF-8" },
 		{ "{\"name\u200b\":\"a\"}", "holds a zero-width space" },
 		{ "{\"name\":\"web\u20131\"}", "\"name\" holds a long dash" },
 	};
