@@ -5,6 +5,7 @@
 #include "sum.h"
 
 #include "base/mem.h"
+#include "repository/service.h"
 #include "runner/runner.h"
 
 #include <inttypes.h>
@@ -141,6 +142,8 @@ static void engine_changed(void *ctx)
 	api_consoles_check(api);
 	if (api->services.runner)
 		runner_poll(api->services.runner);
+	if (api->repositories)
+		service_poll(api->repositories);
 }
 
 struct api *api_new(const struct env *env, struct engine *engine, api_reply_fn *reply_fn, void *ctx)

@@ -229,6 +229,8 @@ static int verify(const struct work *w)
 {
 	json_auto_t *all = read_catalog(w);
 
+	if (needs_more_claims(w, all))
+		return 0;
 	return *jsonr_str(w->request, "backup") ? verify_one(w, all) : verify_all(w, all);
 }
 

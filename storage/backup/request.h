@@ -9,8 +9,8 @@
  *	look                            {presence, text}, as in CMD_REPOSITORY_SEEN
  *	list    guest?, one_claim?      {backups, missing, total, free, configurations}; {} if the
  *	                                guest's own claim cannot judge them
- *	verify  guest?, backup?, disk?, {text, damaged, owner}
- *	        job?
+ *	verify  guest?, backup?, disk?, {text, damaged, owner}; {} as for list
+ *	        job?, one_claim?
  *	delete  guest, backup           {text, owner, newest_deleted, newest_left}
  *	prune   guest?                  {text, deleted}
  *	store   see configuration.h

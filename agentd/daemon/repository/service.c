@@ -14,6 +14,7 @@
 struct running {
 	struct service *s;
 	uint64_t index;
+	bool has_one_claim;    /* its child got only the claim of the task's guest */
 	struct command report; /* its kind is set once the child has ended */
 	struct mono report_at;
 };
@@ -121,12 +122,21 @@ static void running_free(void *running)
 	free(run);
 }
 
+static void run_task(struct running *run, const struct repository_task *t,
+		     const struct guest *only);
+
 static void task_ended(void *ctx, const struct err *err, const char *text)
 {
 	json_auto_t *result = json_loads(text, 0, NULL);
 	struct running *run = ctx;
+	const struct repository_task *t = repository_task(service_model(run->s), run->index);
 	struct command *c = &run->report;
 
+	if (run->has_one_claim && result && !json_object_size(result)) {
+		if (t && !t->ended)
+			run_task(run, t, NULL);
+		return;
+	}
 	*c = (struct command){ .kind = CMD_REPORT_REPOSITORY, .operation = run->index };
 	c->damaged = json_is_true(json_object_get(result, "damaged"));
 	c->ok = result && !c->damaged;
@@ -138,24 +148,41 @@ static void task_ended(void *ctx, const struct err *err, const char *text)
 	run->report_at = service_in(run->s, PROPOSE_US);
 }
 
-static void begin_task(struct service *s, const struct repository_task *t)
+/* @only: the guest whose claim is expected to be enough, or NULL. */
+static void run_task(struct running *run, const struct repository_task *t, const struct guest *only)
 {
+	struct service *s = run->s;
 	const struct repository *r = repository_named(service_model(s), t->repository);
 	_cleanup_(buf_free) struct buf request = { 0 };
-	struct running *run = mem_new(struct running);
 	struct jsonw j = jsonw_begin(&request);
 	struct err err;
 
-	*run = (struct running){ .s = s, .index = t->index };
-	map_put_u64(s->tasks, t->index, run);
+	run->has_one_claim = only;
 	helper_begin(r, repository_action_text(t->action), &j);
 	jsonw_kv_str(&j, "guest", t->guest);
 	jsonw_kv_str(&j, "backup", t->backup);
 	jsonw_kv_str(&j, "disk", t->disk);
 	jsonw_kv_str(&j, "job", t->job);
-	helper_claims(s, r, NULL, &j);
+	jsonw_kv_bool(&j, "one_claim", only);
+	helper_claims(s, r, only, &j);
 	if (helper_run(s, &j, task_ended, run, &err) < 0)
 		task_ended(run, &err, "");
+}
+
+static void begin_task(struct service *s, const struct repository_task *t)
+{
+	bool verifies_one = t->action == REPOSITORY_VERIFY && t->backup[0];
+	struct running *run = mem_new(struct running);
+
+	*run = (struct running){ .s = s, .index = t->index };
+	map_put_u64(s->tasks, t->index, run);
+	run_task(run, t, verifies_one ? model_guest(service_model(s), t->guest) : NULL);
+}
+
+static bool is_to_begin(const struct service *s, const struct repository_task *t)
+{
+	return !t->ended && t->node == s->status.node &&
+	       id_equal(&t->incarnation, &s->conf.incarnation) && !map_get_u64(s->tasks, t->index);
 }
 
 static void follow_tasks(struct service *s, const struct model *m)
@@ -174,9 +201,7 @@ static void follow_tasks(struct service *s, const struct model *m)
 		}
 	}
 	vec_each(t, &m->repository_tasks)
-		if (!t->ended && t->node == s->status.node &&
-		    id_equal(&t->incarnation, &s->conf.incarnation) &&
-		    !map_get_u64(s->tasks, t->index))
+		if (is_to_begin(s, t))
 			begin_task(s, t);
 }
 
@@ -235,6 +260,15 @@ static void tick(void *ctx)
 	if (s->status.ledger.leader == me->id && service_is_time(s, s->propose_at) &&
 	    find_duty(s, m, &c) && service_propose(s, &c))
 		s->propose_at = service_in(s, PROPOSE_US);
+}
+
+void service_poll(struct service *s)
+{
+	const struct repository_task *t;
+
+	vec_each(t, &service_model(s)->repository_tasks)
+		if (t->action == REPOSITORY_VERIFY && is_to_begin(s, t))
+			env_timer(&s->conf.env, &s->timer, 0, tick, s);
 }
 
 void service_cancel(struct service *s, const void *ctx)

@@ -27,6 +27,9 @@ struct service;
 struct service *service_new(const struct service_conf *conf);
 void service_free(struct service *s); /* accepts NULL */
 
+/* After a change of the model: a new verification begins without waiting for the timer. */
+void service_poll(struct service *s);
+
 /* Called once, from the loop. @result is JSON as in shelf/request.h, and is valid during the call. */
 typedef void service_done_fn(void *ctx, const struct err *err, const char *result);
 
