@@ -109,6 +109,14 @@ def test_the_newest_backup_is_found_under_a_forgotten_name(cluster, nas):
     assert Disks(cluster).read("early") == "newer"
 
 
+def test_warnings_name_the_repository(cluster):
+    """`apply` shows them without the line that says which repository was created."""
+    (cluster.lab.folder / "srv/bare").mkdir()
+    warnings = cluster.lab.nodes[0].exec("domus", "repository", "create", "bare", "/srv/bare").stderr
+    cluster.ask("repository", "delete", "bare")
+    assert "repository bare has no passphrase" in warnings
+
+
 @pytest.fixture
 def second_repository(cluster, nas):
     directory = create_repository(cluster, "usb", passphrase=False)
@@ -146,6 +154,9 @@ def test_backups_after_a_swap_of_names(cluster, nas):
     cluster.ask("guest", "rename", "starboard", "port")
     _, *advice = say(cluster, "guest", "rename", "spare", "starboard").stderr.split("`")[1].split()
     assert [backup["id"] for backup in cluster.ask(*advice)] == [new, old]
+    mark = cluster.mark()
+    cluster.ask("backup", "verify", "starboard")        # it lies under the name of another guest
+    assert any(event.startswith("starboard: ") and f"port/{new}" in event for event in cluster.events(mark))
     assert "another guest" in refusal(lambda: cluster.ask("backup", "delete", "port", "latest")).text
     assert "of starboard" in say(cluster, "backup", "delete", "port", old).stdout
     assert ids(cluster, "starboard") == [new]

@@ -183,8 +183,9 @@ static void warn_of_pool(struct cli *cli, const char *path)
 
 		if (*top == '/' && !strncmp(path, top, len) && (!path[len] || path[len] == '/'))
 			cli_error(cli, 0,
-				  "it lies in pool %s, so one failure loses disks and backups",
-				  cli_str(pool, "name"));
+				  "repository %s lies in pool %s, so one failure loses disks and "
+				  "backups",
+				  cli->args[0], cli_str(pool, "name"));
 	}
 }
 
@@ -210,15 +211,15 @@ static int report_new(struct cli *cli)
 	cli_say(cli, "created repository %s in %s, seen by %s", f.name, cli->args[1],
 		nodes_of(repository, "seen_by").text);
 	if (nodes_of(repository, "missing_on").text[0])
-		cli_error(cli, 0, "it is missing on %s; mount the same share there",
-			  nodes_of(repository, "missing_on").text);
+		cli_error(cli, 0, "repository %s is missing on %s; mount the same share there",
+			  f.name, nodes_of(repository, "missing_on").text);
 	warn_of_pool(cli, cli->args[1]);
 	if (!cli_bool(repository, "passphrase") && !cli_bool(repository, "read_only"))
 		cli_error(cli, 0,
-			  "it has no passphrase, so it gets no scripts of jobs and "
-			  "no parameters of fence devices and "
-			  "alerts; set one with `domus repository passphrase %s`",
-			  f.name);
+			  "repository %s has no passphrase, so it gets no scripts of jobs and no "
+			  "parameters of fence devices and alerts; set one with `domus repository "
+			  "passphrase %s`",
+			  f.name, f.name);
 	return 0;
 }
 
