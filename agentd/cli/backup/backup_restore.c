@@ -221,6 +221,19 @@ static int claim(struct cli *cli, const char *name)
 	return task_claim(cli, OBJECT_GUEST, name);
 }
 
+/*
+ * The plan must know all that was committed before the command. A worker's claim is such a commit,
+ * and this node has applied it. Any other process waits for the ticks of a majority (rule L14).
+ */
+static int await_current(struct cli *cli)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+
+	if (cli->io->worker)
+		return 0;
+	return cli_call(cli, METHOD_POOL_LIST, json_pack("{s:b}", "current", 1), &r);
+}
+
 int backup_restore(struct cli *cli)
 {
 	struct restore r = { .cli = cli, .name = cli->options[OPT_AS] ?: cli->args[0] };
@@ -229,7 +242,8 @@ int backup_restore(struct cli *cli)
 	if (!spec_name_ok(r.name))
 		return cli_error(cli, EXIT_USAGE,
 				 "backup restore: a name is of letters, digits, '.', '-' and '_'");
-	ret = cli_connect(cli) ?: claim(cli, r.name) ?: backup_choose(cli, backup_id_given(cli), &r.view);
+	ret = cli_connect(cli) ?: claim(cli, r.name) ?: await_current(cli);
+	ret = ret ?: backup_choose(cli, backup_id_given(cli), &r.view);
 	ret = ret ?: restore_plan(&r) ?: confirm_and_restore(&r);
 	backup_view_clear(&r.view);
 	reply_clear(&r.old);

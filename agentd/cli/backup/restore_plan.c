@@ -361,9 +361,10 @@ static int plan_definition(struct restore *r, const json_t *restored)
 static int fetch_cluster(struct restore *r)
 {
 	_cleanup_(reply_clear) struct reply status = { 0 }, volumes = { 0 }, pools = { 0 };
-	int ret = cli_call_filtered(r->cli, METHOD_STATUS, json_pack("{s:b}", "brief", 1), &status)                       ?:
-		  cli_call(r->cli, METHOD_POOL_LIST, json_pack("{s:b}", "current", 1), &pools) ?:
-		  cli_call(r->cli, METHOD_VOLUME_LIST, NULL, &volumes);
+	int ret = cli_call_filtered(r->cli, METHOD_STATUS, json_pack("{s:b}", "brief", 1), &status)
+			  ?: cli_call(r->cli, METHOD_POOL_LIST, NULL, &pools);
+
+	ret = ret ?: cli_call(r->cli, METHOD_VOLUME_LIST, NULL, &volumes);
 
 	r->before_swaps = cli_int(status.result, "level") < LEVEL_OF_SWAPS;
 	r->pools = json_incref(pools.result);
