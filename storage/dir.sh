@@ -17,7 +17,9 @@
 d=$1 v=$2 size=$3 t=$1/$4 format=$5 name=$6 from=$7 at=$8 how=" $9 " file=${10} object=${11} kind=${12} fromkind=${13} stamp=${14} rate=${15} salt=$4
 is() { case $how in *" $1 "*) ;; *) false ;; esac; }
 
-is_used() { for f in "$d/@POOL_MARK_ACCEPT@" "$d/@POOL_MARK@" "$d"/*.raw "$d"/*.qcow2; do [ ! -f "$f" ] || return 0; done; return 1; }
+# The marks come first, since each pattern reads the whole directory.
+has_file() { for f; do [ ! -f "$f" ] || return 0; done; return 1; }
+is_used() { has_file "$d/@POOL_MARK_ACCEPT@" "$d/@POOL_MARK@" || has_file "$d"/*.raw "$d"/*.qcow2; }
 
 # A share may have been unmounted since the agent last looked. A volume must not be made in the mount point, nor
 # be taken for gone.
@@ -58,10 +60,15 @@ copy() {
 }
 
 # A script of an agent that has died goes on, and may come to its end when the volume is in use again: nothing
-# of what it makes is to appear then. So it loses its file.
+# of what it makes is to appear then. So it loses its file. Sets others if more temporary files are there.
 work_alone() {
-	for x in "$d/.$v".????????????????.domus-new; do
-		[ "$x" = "$t" ] || rm -f -- "$x"
+	others=
+	for x in "$d"/.*.domus-new*; do
+		case $x in
+		"$t") ;;
+		"$d/.$v".????????????????.domus-new) rm -f -- "$x" ;;
+		*) [ ! -e "$x" ] || others=1 ;;
+		esac
 	done
 }
 
@@ -87,7 +94,7 @@ do_create() {
 	begin_temp
 	check_mounted
 	is_free "$v" || exit 40
-	find "$d" -maxdepth 1 -type f -name '.*.domus-new*' ! -name '.*@*' -mmin +1440 -delete
+	[ -z "$others" ] || find "$d" -maxdepth 1 -type f -name '.*.domus-new*' ! -name '.*@*' -mmin +1440 -delete
 	is sparse && space=off || space=falloc
 	if [ -n "$file" ]; then
 		is sparse && options= || options='-o preallocation=falloc'

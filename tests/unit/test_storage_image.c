@@ -304,6 +304,16 @@ static void left_behind(void **state)
 	assert_int_equal(sh(f, "[ \"$(ls -A $P)\" = \".ab.0123456789abcdef.domus-new\na.raw\na@1.raw\" ]"), 0);
 }
 
+/* A creation removes the temporary files of other volumes when they are a day old. */
+static void left_for_a_day(void **state)
+{
+	struct fixture *f = *state;
+
+	assert_int_equal(sh(f, "touch -d '2 days ago' $P/.b.0123456789abcdef.domus-new; : >$P/.c.0123456789abcdef.domus-new"), 0);
+	assert_int_equal(WORK(f, .op = STORAGE_CREATE, .volume = "a", .size = MIB), 0);
+	assert_int_equal(sh(f, "[ \"$(ls -A $P)\" = \".c.0123456789abcdef.domus-new\na.raw\" ]"), 0);
+}
+
 static int import(struct fixture *f, const char *file)
 {
 	struct storage_work w = { .op = STORAGE_CREATE, .volume = "v", .sparse = true };
@@ -693,6 +703,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(thin_copy, setup, teardown),
 		cmocka_unit_test_setup_teardown(whole_copy_of_a_thin_one, setup, teardown),
 		cmocka_unit_test_setup_teardown(left_behind, setup, teardown),
+		cmocka_unit_test_setup_teardown(left_for_a_day, setup, teardown),
 		cmocka_unit_test_setup_teardown(cut_off_meanwhile, setup, teardown),
 		cmocka_unit_test_setup_teardown(every_format, setup, teardown),
 		cmocka_unit_test_setup_teardown(bad_images, setup, teardown),
