@@ -187,10 +187,11 @@ static void domain_json(struct api *api, const struct guest *g, struct jsonw *j)
 
 static bool is_settled(const struct model *m, const struct guest *g)
 {
-	const struct node *n = model_node(m, g->owner.node);
+	const struct node *n;
 
 	if (g->state != GUEST_RUNNING)
 		return guest_is_dormant(g) && !g->wants_move;
+	n = model_node(m, g->owner.node);
 	return g->desired == DESIRED_RUNNING && !g->wants_move && (g->ready || !g->guest_agent) && n && n->state == NODE_ONLINE;
 }
 
