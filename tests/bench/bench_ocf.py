@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """ocf:domus:guest beside ocf:heartbeat:VirtualDomain with libvirt: one lab, one Pacemaker, one kind of guest. The moves take turns.
 
-move            from `crm_resource --move` until Pacemaker has the resource on the target
+move            from `crm_resource --move` until Pacemaker's DC has the result of the first monitor on the target
 dummy_move      the same for ocf:pacemaker:Dummy, which does nothing: Pacemaker's own share
 migrate_to, migrate_from, stop      the agent's actions in these moves, from Pacemaker's log
 crash_to_page   from the loss of the node's power to the first page of the guest's next boot; the node is never Pacemaker's DC
@@ -83,6 +83,11 @@ def ms_since(start: float) -> float:
     return (time.monotonic() - start) * 1000
 
 
+def dc_of(pcmk: Pacemaker) -> str:
+    """The node on which Pacemaker decides."""
+    return pcmk.status().find("summary/current_dc").get("name")
+
+
 def next_node(pcmk: Pacemaker, name: str) -> str:
     """The node after the one that has the resource."""
     return f"n{int(pcmk.wait_on(name)[1:]) % 3 + 1}"
@@ -99,13 +104,20 @@ def monitors(pcmk: Pacemaker, name: str, agent: str, params: dict[str, str]) -> 
 
 
 def move_resource(pcmk: Pacemaker, name: str) -> float:
-    """One move to the next node."""
-    target = next_node(pcmk, name)
+    """One move to the next node. The DC's log tells its end: polling crm_mon takes CPU time from it, and has steps of 125 ms."""
+    def is_confirmed() -> bool:
+        lines.append(log.read())
+        return bool(re.search(rf"\({name}_monitor_[1-9]\d* on {target}\) confirmed: ok", "".join(lines)))
+
+    target, lines = next_node(pcmk, name), []
     pcmk.run("crm_resource", "--wait")
-    start = time.monotonic()
-    pcmk.run("crm_resource", "--move", "-r", name, "--node", target)
+    with open(pcmk.lab.node(dc_of(pcmk)).folder / "log/pacemaker/pacemaker.log") as log:
+        log.seek(0, os.SEEK_END)
+        start = time.monotonic()
+        pcmk.run("crm_resource", "--move", "-r", name, "--node", target)
+        wait_for(is_confirmed, 60, f"Pacemaker does not move {name} to {target}", 0.005)
+        took = ms_since(start)
     pcmk.wait_on(name, target)
-    took = ms_since(start)
     pcmk.run("crm_resource", "--clear", "-r", name)
     return took
 
@@ -127,7 +139,7 @@ def action_times(pcmk: Pacemaker, name: str, action: str) -> list[float]:
 
 def crash(pcmk: Pacemaker, name: str) -> float:
     """One loss of its node."""
-    if pcmk.wait_on(name) == pcmk.status().find("summary/current_dc").get("name"):
+    if pcmk.wait_on(name) == dc_of(pcmk):
         move(pcmk, name)
     pcmk.run("crm_resource", "--wait")
     client = pcmk.cluster.client(name, page="/", every_ms=50)
