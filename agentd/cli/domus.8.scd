@@ -742,14 +742,15 @@ See *domus-backup*(7).
 
 *ocf_domus_guest*(7) runs these as root. Requests return when the cluster has committed them. _GRACE_ and _WAIT_ are in seconds.
 
-*resource read* _FILE_, *resource probe* _GUEST_, *resource end* _GUEST_ _GRACE_ _WAIT_
+*resource read* _FILE_, *resource probe* _GUEST_|_/FILE_, *resource end* _GUEST_ _GRACE_ _WAIT_
 	*read* prints a definition's name, vCPUs and memory. *probe* prints the pid of the guest's local process, or with "-" of any guest's;
-	it exits with 3 if there is certainly none, and with 1 if it cannot tell. *end* presses the power button, kills the process after _GRACE_, and fails
+	it exits with 3 if there is certainly none, and with 1 if it cannot tell. Given the absolute path of a definition, it prints the pid and the guest's name.
+	*end* presses the power button, kills the process after _GRACE_, and fails
 	if the process still exists _WAIT_ later. These need no agent; set *DOMUS_RUN_DIR* if the agent's runtime directory is not _/run/domus_.
 
 *resource show* _RESOURCE_ _GUEST_|*-* [_INDEX_]
 	Print one line: the ledger's index, *current* or *old*, name, state, location, manager, resource, *ready* or *unready*, and reason (*resource.show* in
-	*domus-api*(7)). With _INDEX_, first wait up to a second for a later index.
+	*domus-api*(7)). With _INDEX_, first wait up to a second for a later index at which the guest is not migrating.
 
 *resource define* _RESOURCE_ _FILE_, *resource start* _RESOURCE_ _GUEST_, *resource stop* _RESOURCE_ _GUEST_ _GRACE_
 	Like the *guest* subcommands, but for this node only.

@@ -99,6 +99,7 @@ def test_a_whole_life(cluster: Cluster, nodes: list[Node]) -> None:
     assert "managed by pacemaker" in n3.exec("domus", "guest", "list").stdout
     act(n1, "monitor")
     assert json.loads(n1.exec("domus", "resource", "probe", "web1", "--json").stdout)["result"]["pid"] > 1
+    assert n1.exec("domus", "resource", "probe", CONFIG).stdout.split() == [str(cluster.processes()["n1"][0]), "web1"]
     act(n1, "reload-agent")
     act(n2, "monitor", NOT_RUNNING)
     act(n2, "migrate_from", GENERIC, "has not arrived")
@@ -181,6 +182,28 @@ def test_cannot_be_told(cluster: Cluster, nodes: list[Node]) -> None:
     nodes[0].shell(f"cp {record} /run/kept && echo damaged >{record}")
     act(nodes[0], "monitor", GENERIC, "cannot be told")
     nodes[0].shell(f"cp /run/kept {record}")
+
+
+def test_the_file_hangs(nodes: list[Node]) -> None:
+    """The target of a migration has learnt the guest's name, so it needs neither the file nor the agent afterwards."""
+    n1, n2, _ = nodes
+    n2.shell("rm -rf /run/domus/resources && mkfifo /run/hangs.json")
+    act(n1, "start")
+    act(n1, "migrate_to", CRM_meta_migrate_target="n2")
+    act(n2, "migrate_from")
+    n2.agent("kill")
+    act(n2, "monitor", config="/run/hangs.json", CRM_meta_interval=10000)
+    n2.agent("start")
+
+
+def test_show_waits_through_a_migration(cluster: Cluster, nodes: list[Node]) -> None:
+    """Its wait has a limit, after which it shows the migration."""
+    act(nodes[0], "start")
+    moving = begin(nodes[0], "migrate_to", **SLOW)
+    sending(cluster)
+    assert nodes[0].exec("domus", "resource", "show", "vm", "web1", "1").stdout.split()[3:5] == ["migrating", "here"]
+    act(nodes[1], "stop")
+    ends(moving, GENERIC, "cancelled")
 
 
 def test_an_old_copy_is_ignored(cluster: Cluster, nodes: list[Node]) -> None:
