@@ -17,6 +17,7 @@ DOMUS_USAGE=2
 DOMUS_NOT_FOUND=3
 DOMUS_REFUSED=4
 DOMUS_UNKNOWN=6
+TIMED_OUT=124 # of timeout(1)
 
 resource=${OCF_RESOURCE_INSTANCE:-default}
 action=${1:-}
@@ -73,7 +74,7 @@ call() {
 	shift
 	said=$(timeout --foreground "$call_limit" domus "$@" 2>&1)
 	status=$?
-	[ "$status" != 124 ] || said="domus-agentd does not answer"
+	[ "$status" != $TIMED_OUT ] || said="domus-agentd does not answer"
 	said=${said#domus: }
 	said=${said#"$1 ${2:-}: "}
 	[ "$status" = 0 ]

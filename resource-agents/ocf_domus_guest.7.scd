@@ -50,7 +50,9 @@ before its resource is created. To return a running guest to Domus, run *domus g
 
 All but *config* and *name* can be changed without a restart of the guest.
 
-Each node records the guest's name in _/run/domus/resources_ whenever it reads *config*, and uses that record when the file is gone. Without the file, the record and the agent,
+If *config* names another guest by now, the resource keeps the one that it has started until its next stop.
+
+Each node records the guest's name in _/run/domus/resources_, and uses that record when the file is gone or the agent does not answer. Without the file, the record and the agent,
 any guest on the node could be this resource's. The action then waits for the agent, and fails with 1 at its timeout. *name* avoids that.
 
 # ACTIONS

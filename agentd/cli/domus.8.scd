@@ -744,7 +744,7 @@ See *domus-backup*(7).
 
 *resource read* _FILE_, *resource probe* _GUEST_|_/FILE_, *resource end* _GUEST_ _GRACE_ _WAIT_
 	*read* prints a definition's name, vCPUs and memory. *probe* prints the pid of the guest's local process, or with "-" of any guest's;
-	it exits with 3 if there is certainly none, and with 1 if it cannot tell. Given the absolute path of a definition, it prints the pid and the guest's name.
+	it exits with 3 if there is certainly none, and with 1 if it cannot tell. Given a definition's path, which must contain a slash, it prints the pid and the guest's name.
 	*end* presses the power button, kills the process after _GRACE_, and fails
 	if the process still exists _WAIT_ later. These need no agent; set *DOMUS_RUN_DIR* if the agent's runtime directory is not _/run/domus_.
 

@@ -64,14 +64,28 @@ static enum guest_state state_of(const struct guest *g)
 	return g->owner.node && g->state != GUEST_LOST ? GUEST_STOPPING : g->state;
 }
 
-static void name_by_resource(const struct model *m, struct params *p)
+/* A resource whose file has got another name has several guests; the nearest is meant. */
+static int nearness(const struct guest *g, uint32_t here)
+{
+	if (g->owner.node == here || g->wanted_node == here || guest_coming_to(g) == here)
+		return 3;
+	return g->owner.node ? 2 : 1;
+}
+
+static void name_by_resource(const struct model *m, uint32_t here, struct params *p)
 {
 	struct map_iter it = { 0 };
 	const struct guest *g;
+	int best = 0;
 
-	while (!p->name[0] && p->resource[0] && (g = map_next(m->guests, &it)))
-		if (!strcmp(g->resource.name, p->resource))
-			STRCPY(p->name, g->name);
+	if (p->name[0] || !p->resource[0])
+		return;
+	while ((g = map_next(m->guests, &it))) {
+		if (strcmp(g->resource.name, p->resource) != 0 || nearness(g, here) <= best)
+			continue;
+		best = nearness(g, here);
+		STRCPY(p->name, g->name);
+	}
 }
 
 /* The agents must tell a node that will never take a guest from one that has to wait. */
@@ -102,7 +116,7 @@ void api_resource_show(void *ctx, struct call *call)
 	const struct guest *g;
 	struct jsonw *j;
 
-	name_by_resource(m, &call->params);
+	name_by_resource(m, api_own_node(api), &call->params);
 	g = check_member(api, call) ? api_guest(api, call) : NULL;
 	if (!g)
 		return;

@@ -196,6 +196,31 @@ def test_the_file_hangs(nodes: list[Node]) -> None:
     n2.agent("start")
 
 
+def test_the_file_names_another_guest(cluster: Cluster, nodes: list[Node]) -> None:
+    """The resource keeps the guest that it has started, with and without the agent, until it has stopped it."""
+    n1, n2, _ = nodes
+    other = {"config": write_config(cluster, "web0"), "CRM_meta_interval": 10000}
+    act(n1, "start")
+    act(n1, "monitor", **other)
+    act(n1, "migrate_to", CRM_meta_migrate_target="n2", **other)
+    act(n2, "migrate_from", **other)
+    act(n1, "stop", **other)
+    assert list(cluster.processes()) == ["n2"]
+    act(n2, "stop", force_stop=1, **other)
+    assert not cluster.processes()
+    act(n2, "start", **other)
+    n2.agent("kill")
+    act(n2, "monitor", CRM_meta_interval=10000)
+    act(n2, "stop", force_stop=1)
+    assert not n2.guests()
+    n2.agent("start")
+    cluster.repair()
+    act(n2, "stop", force_stop=1, **other)
+    act(n1, "start")
+    act(n1, "stop", force_stop=1, **other)      # web0 comes first by name, and has run as this resource too
+    assert not cluster.processes()
+
+
 def test_show_waits_through_a_migration(cluster: Cluster, nodes: list[Node]) -> None:
     """Its wait has a limit, after which it shows the migration."""
     act(nodes[0], "start")

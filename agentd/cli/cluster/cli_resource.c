@@ -128,7 +128,7 @@ static int run_probe(struct cli *cli)
 	struct guest_process process;
 	int rc;
 
-	if (cli->args[0][0] == '/')
+	if (strchr(cli->args[0], '/'))
 		return probe_defined(cli);
 	rc = probe(cli, strcmp(cli->args[0], "-") ? cli->args[0] : NULL, &process);
 	if (rc == 0 && !print_json(cli, json_pack("{s:i}", "pid", process.pid)))
