@@ -94,7 +94,7 @@ do_create() {
 	begin_temp
 	check_mounted
 	is_free "$v" || exit 40
-	[ -z "$others" ] || find "$d" -maxdepth 1 -type f -name '.*.domus-new*' ! -name '.*@*' -mmin +1440 -delete
+	[ -z "$others" ] || find "$d" -maxdepth 1 -type f -name '.*.????????????????.domus-new' ! -name '.*@*' -mmin +1440 -delete
 	is sparse && space=off || space=falloc
 	if [ -n "$file" ]; then
 		is sparse && options= || options='-o preallocation=falloc'

@@ -309,9 +309,9 @@ static void left_for_a_day(void **state)
 {
 	struct fixture *f = *state;
 
-	assert_int_equal(sh(f, "touch -d '2 days ago' $P/.b.0123456789abcdef.domus-new; : >$P/.c.0123456789abcdef.domus-new"), 0);
+	assert_int_equal(sh(f, "touch -d '2 days ago' $P/.b.0123456789abcdef.domus-new $P/.d.0123456789abcdef.domus-new.kept; : >$P/.c.0123456789abcdef.domus-new"), 0);
 	assert_int_equal(WORK(f, .op = STORAGE_CREATE, .volume = "a", .size = MIB), 0);
-	assert_int_equal(sh(f, "[ \"$(ls -A $P)\" = \".c.0123456789abcdef.domus-new\na.raw\" ]"), 0);
+	assert_int_equal(sh(f, "[ \"$(ls -A $P)\" = \".c.0123456789abcdef.domus-new\n.d.0123456789abcdef.domus-new.kept\na.raw\" ]"), 0);
 }
 
 static int import(struct fixture *f, const char *file)
