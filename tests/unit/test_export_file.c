@@ -230,6 +230,8 @@ static void test_not_ours(void **state)
 	check_refused(f, -EBADMSG, "not a ledger export");
 	put(f->path, "[]", 2);
 	check_refused(f, -EBADMSG, "not a ledger export");
+	put(f->path, newer, sizeof(newer) - 2);
+	check_refused(f, -EBADMSG, "is an export, but it is incomplete");
 	put(f->path, newer, sizeof(newer) - 1);
 	check_refused(f, -EPROTO, "newer version of Domus (format 2, this one reads up to 1)");
 	assert_int_equal(unlink(f->path), 0);

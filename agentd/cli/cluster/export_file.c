@@ -257,6 +257,8 @@ static int take(const char *path, const struct buf *text, struct export_content 
 	json_int_t version = json_integer_value(json_object_get(ret->root, "version"));
 	const json_t *root = ret->root;
 
+	if (!root && strstr(buf_cstr(text), "\"" FORMAT "\""))
+		return err_set(ret_err, -EBADMSG, "%s is an export, but it is incomplete or was modified", path);
 	if (strcmp(jsonr_str(root, "format"), FORMAT) != 0)
 		return err_set(ret_err, -EBADMSG, "%s is not a ledger export", path);
 	if (version > EXPORT_VERSION)
