@@ -142,7 +142,7 @@ A node keeps at most two backups open, each with 512 MiB of memory and up to as 
 
 Each repository gets the cluster's configuration a few seconds after each change: pools, volumes, guests, templates with their disks, facts, rules, jobs, alerts and fence devices. It keeps the ten newest, and the last of each of 30 earlier days.
 
-The repository's passphrase encrypts the parameters of fence devices and alerts, and authenticates the configuration. Without a passphrase these parameters are not stored. It does not encrypt or authenticate the backups of guests. Set it with *repository create* or *repository passphrase*, and keep it outside the cluster. Leading and trailing blanks are ignored.
+The repository's passphrase encrypts the parameters of fence devices and alerts, and authenticates the configuration. Without a passphrase these parameters are not stored. It does not encrypt or authenticate the backups of guests. Set it with *repository create* or *repository passphrase*, and keep it outside the cluster. It must be UTF-8; leading and trailing blanks are ignored.
 
 *cluster restore* _DIRECTORY_ runs as root on a new cluster whose hosts mount the repository and the pools. It shows a plan in the diff notation of *domus-site*(5), and asks for confirmation on a terminal. The plan lists every external program that the configuration would run.
 

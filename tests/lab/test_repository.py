@@ -117,6 +117,11 @@ def test_warnings_name_the_repository(cluster):
     assert "repository bare has no passphrase" in warnings
 
 
+def test_a_passphrase_is_utf8(cluster, nas):
+    (cluster.lab.folder / "srv/latin").write_bytes("zwölf große Boxkämpfer".encode("cp1252"))
+    assert "not UTF-8" in refusal(lambda: cluster.ask("repository", "passphrase", "nas", "--passphrase-file", "/srv/latin")).text
+
+
 @pytest.fixture
 def second_repository(cluster, nas):
     directory = create_repository(cluster, "usb", passphrase=False)
@@ -154,6 +159,7 @@ def test_backups_after_a_swap_of_names(cluster, nas):
     cluster.ask("guest", "rename", "starboard", "port")
     _, *advice = say(cluster, "guest", "rename", "spare", "starboard").stderr.split("`")[1].split()
     assert [backup["id"] for backup in cluster.ask(*advice)] == [new, old]
+    assert "is of the guest that is now called starboard" in say(cluster, "backup", "verify", "port").stderr
     mark = cluster.mark()
     cluster.ask("backup", "verify", "starboard")        # it lies under the name of another guest
     assert any(event.startswith("starboard: ") and f"port/{new}" in event for event in cluster.events(mark))

@@ -95,6 +95,20 @@ static bool is_of_renamed_or_deleted(const struct cli *cli, const json_t *backup
 	return *catalog_uuid(backup) && strcmp(cli_str(backup, "owner"), cli->args[0]) != 0;
 }
 
+/* A deletion and a restore in place refuse such a backup themselves. */
+static void warn_of_namesake(struct cli *cli, const json_t *backup)
+{
+	const char *owner = cli_str(backup, "owner");
+
+	if (cli->verb->run == backup_delete ||
+	    (cli->verb->run == backup_restore && !cli_flag(cli, OPT_AS)))
+		return;
+	cli_error(cli, 0, "the present %s has no backup here; %s is of %s%s", cli->args[0],
+		  cli_str(backup, "id"),
+		  *owner ? "the guest that is now called " : "an earlier guest of this name",
+		  owner);
+}
+
 int backup_choose(struct cli *cli, const char *id, struct backup_view *view)
 {
 	int ret = backup_gather(cli, cli->args[0], cli->options[OPT_IN], view);
@@ -113,6 +127,8 @@ int backup_choose(struct cli *cli, const char *id, struct backup_view *view)
 		return cli_error(cli, 1, "backup %s: %s/%s/%s: %s", cli->verb->name,
 				 cli_str(view->chosen, "place"), cli_str(view->chosen, "directory"),
 				 cli_str(view->chosen, "id"), cli_str(view->chosen, "problem"));
+	if (!is_named && cli_bool(view->chosen, "namesake"))
+		warn_of_namesake(cli, view->chosen);
 	if (!is_named && is_of_renamed_or_deleted(cli, view->chosen))
 		search_other_names(cli, view);
 	return 0;

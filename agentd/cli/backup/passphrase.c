@@ -4,6 +4,7 @@
 
 #include "base/buf.h"
 #include "base/mem.h"
+#include "base/saved.h"
 
 #include <string.h>
 
@@ -69,5 +70,9 @@ int passphrase_read(struct cli *cli, bool is_new, char ret[static PASSPHRASE_MAX
 	if (rc == 0 && is_new && *ret && strlen(ret) < PASSPHRASE_MIN)
 		return cli_error(cli, EXIT_USAGE, "a passphrase has at least %d characters",
 				 PASSPHRASE_MIN);
+	if (rc == 0 && is_new && saved_bad_line(ret))
+		return cli_error(cli, EXIT_USAGE,
+				 "the passphrase is not UTF-8, so it could not be typed in a "
+				 "recovery; save its file as UTF-8");
 	return rc;
 }
