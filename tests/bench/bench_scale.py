@@ -68,6 +68,21 @@ def measure_commands(leader: Node, figures: Figures, size: int, run: int) -> Non
     figures.add_ms(f"scale.order_cpu_{size}_ms", (cpu_seconds(pid) - before) / ORDERS)
 
 
+def measure_in_turns(leader: Node, figures: Figures) -> None:
+    """The largest size takes turns with a second cluster of the smallest, since a shared machine's speed drifts."""
+    small = Cluster(Lab("bench-scale-small"))
+    try:
+        small.lab.up(3)
+        small.form()
+        client(small.lab.nodes[0], "fill", 0, SIZES[0])
+        small_leader = small.lab.node(small.settle()["leader"])
+        for run in range(RUNS):
+            measure_commands(small_leader, figures, SIZES[0], run)
+            measure_commands(leader, figures, SIZES[-1], run)
+    finally:
+        small.lab.down()
+
+
 def measure_restart(node: Node, figures: Figures, size: int) -> None:
     """A client asks all the time while the agent starts."""
     node.agent("stop")
@@ -115,8 +130,11 @@ def measure(lab: Lab, figures: Figures) -> None:
         client(lab.nodes[0], "fill", before, size)
         leader = lab.node(cluster.settle()["leader"])
         other = cluster.others(leader.name)[-1]
-        for run in range(RUNS):
-            measure_commands(leader, figures, size, run)
+        if size == SIZES[-1]:
+            measure_in_turns(leader, figures)
+        elif size != SIZES[0]:
+            for run in range(RUNS):
+                measure_commands(leader, figures, size, run)
         for _ in range(RUNS):
             measure_restart(other, figures, size)
         for _ in range(RUNS):

@@ -95,11 +95,20 @@ def run(web: Web, command: str) -> tuple[float, int]:
     return time.monotonic() - began, size
 
 
-def measure(cluster: Cluster, figures: Figures) -> None:
+def build(cluster: Cluster, size: int) -> Web:
+    cluster.lab.up(3, web=True)
+    cluster.form()
     web, repository = Web(cluster), create_repository(cluster, passphrase=False)
-    for before, size in ((0, 1), (1, 10)):
-        grow(cluster, repository, before, size)
-        for name, command in [*COMMANDS.items()] * RUNS:
+    grow(cluster, repository, 0, 1)
+    if size > 1:
+        grow(cluster, repository, 1, size)
+    return web
+
+
+def measure(webs: dict[int, Web], figures: Figures) -> None:
+    """The sizes take turns, since a shared machine's speed drifts by a third within minutes."""
+    for name, command in [*COMMANDS.items()] * RUNS:
+        for size, web in webs.items():
             seconds, output = run(web, command)
             figures.add_ms(f"scale.{name}_x{size}_ms", seconds)
             figures.add(f"scale.{name}_x{size}_bytes", "bytes", output)
@@ -114,15 +123,14 @@ def add_growth(figures: Figures, name: str) -> tuple[str, ...]:
 
 
 def main() -> None:
-    cluster, figures = Cluster(Lab("bench-scale")), Figures()
+    clusters, figures = {size: Cluster(Lab(f"bench-scale-{size}")) for size in (1, 10)}, Figures()
     try:
-        cluster.lab.up(3, web=True)
-        cluster.form()
-        measure(cluster, figures)
+        measure({size: build(cluster, size) for size, cluster in clusters.items()}, figures)
     finally:
-        cluster.lab.down()
+        for cluster in clusters.values():
+            cluster.lab.down()
     table(("", "usual, ms", "ten times, ms", "output, times", "growth"), [add_growth(figures, name) for name in COMMANDS])
-    write(cluster.lab.build, "scale", figures.summary())
+    write(clusters[1].lab.build, "scale", figures.summary())
 
 
 if __name__ == "__main__":
