@@ -52,8 +52,8 @@ All but *config* and *name* can be changed without a restart of the guest.
 
 If *config* names another guest by now, the resource keeps the one that it has started until its next stop.
 
-Each node records the guest's name in _/run/domus/resources_, and uses that record when the file is gone or the agent does not answer. Without the file, the record and the agent,
-any guest on the node could be this resource's. The action then waits for the agent, and fails with 1 at its timeout. *name* avoids that.
+Each node records in _/run/domus/resources_ which guest a resource has there, from its start or arrival until its stop. The name stays afterwards, in case the file is gone.
+Without the file, the record and the agent, any guest on the node could be this resource's. The action then waits for the agent, and fails with 1 at its timeout. *name* avoids that.
 
 # ACTIONS
 
@@ -63,11 +63,11 @@ any guest on the node could be this resource's. The action then waits for the ag
 
 *stop*
 	Needs neither the agent nor quorum. It fails only if the process does not exit, or if a QEMU without a readable run record could be the guest. On the source
-	of a migration it cancels that and stops the guest; on the target it only cancels. It leaves a guest alone that the agent knows to be Domus's or another
-	resource's.
+	of a migration it cancels that and stops the guest; on the target it only cancels. It leaves another resource's guest alone, and one that the agent knows to be
+	Domus's.
 
 *monitor*
-	Checks the run record and the process. A paused or frozen guest counts as running. At depth 10 it also runs the scripts, and asks the agent, if that answers, for
+	Checks the run record and the process. A paused or frozen guest counts as running; another resource's guest does not. At depth 10 it also runs the scripts, and asks the agent, if that answers, for
 	the guest's readiness.
 
 *migrate_to*, *migrate_from*

@@ -348,7 +348,7 @@ Rules control placement and recovery. *domus-rules*(5) describes the language.
 
 *ledger import* _FILE_ [*--dry-run*] [*--yes*]
 	Create a cluster from an export, after the ledgers of all nodes are lost. Requires root.
-	*--dry-run* only verifies the file and summarizes its contents. Otherwise the command asks for the cluster's name unless *--yes* is given.
+	*--dry-run* only verifies the file and summarizes its contents; it needs a blank node too. Otherwise the command asks for the cluster's name unless *--yes* is given.
 
 *ledger force* *--verified-off* _NODES_ [*--yes*]
 	Force quorum with the remaining nodes, and start the guests of _NODES_ on them. Requires root.
@@ -742,10 +742,9 @@ See *domus-backup*(7).
 
 *ocf_domus_guest*(7) runs these as root. Requests return when the cluster has committed them. _GRACE_ and _WAIT_ are in seconds.
 
-*resource read* _FILE_, *resource probe* _GUEST_|_/FILE_, *resource end* _GUEST_ _GRACE_ _WAIT_
+*resource read* _FILE_, *resource probe* _GUEST_, *resource end* _GUEST_ _GRACE_ _WAIT_
 	*read* prints a definition's name, vCPUs and memory. *probe* prints the pid of the guest's local process, or with "-" of any guest's;
-	it exits with 3 if there is certainly none, and with 1 if it cannot tell. Given a definition's path, which must contain a slash, it prints the pid and the guest's name.
-	*end* presses the power button, kills the process after _GRACE_, and fails
+	it exits with 3 if there is certainly none, and with 1 if it cannot tell. *end* presses the power button, kills the process after _GRACE_, and fails
 	if the process still exists _WAIT_ later. These need no agent; set *DOMUS_RUN_DIR* if the agent's runtime directory is not _/run/domus_.
 
 *resource show* _RESOURCE_ _GUEST_|*-* [_INDEX_]

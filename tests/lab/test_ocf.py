@@ -99,7 +99,6 @@ def test_a_whole_life(cluster: Cluster, nodes: list[Node]) -> None:
     assert "managed by pacemaker" in n3.exec("domus", "guest", "list").stdout
     act(n1, "monitor")
     assert json.loads(n1.exec("domus", "resource", "probe", "web1", "--json").stdout)["result"]["pid"] > 1
-    assert n1.exec("domus", "resource", "probe", CONFIG).stdout.split() == [str(cluster.processes()["n1"][0]), "web1"]
     act(n1, "reload-agent")
     act(n2, "monitor", NOT_RUNNING)
     act(n2, "migrate_from", GENERIC, "has not arrived")
@@ -219,6 +218,52 @@ def test_the_file_names_another_guest(cluster: Cluster, nodes: list[Node]) -> No
     act(n1, "start")
     act(n1, "stop", force_stop=1, **other)      # web0 comes first by name, and has run as this resource too
     assert not cluster.processes()
+
+
+def test_the_file_names_the_guest_of_another_resource(cluster: Cluster, nodes: list[Node]) -> None:
+    """With and without the agent, that guest is neither stopped nor taken for the resource's own."""
+    n1, n2, _ = nodes
+    own = {"resource": "copy", "config": write_config(cluster, "copy"), "force_stop": 1}
+    wrong = {**own, "config": CONFIG, "CRM_meta_interval": 10000}
+    act(n1, "start")
+    first = cluster.processes()
+    act(n1, "monitor", NOT_RUNNING, "as the resource vm", **wrong)
+    act(n1, "stop", **wrong)
+    for end in ("crash", "stop"):
+        act(n2, "start", **own)
+        act(n2, "migrate_to", CRM_meta_migrate_target="n1", **wrong)
+        act(n1, "migrate_from", **wrong)
+        act(n2, "stop", **wrong)
+        if end == "crash":
+            os.kill(int(n1.exec("domus", "resource", "probe", "copy").stdout), signal.SIGKILL)
+            cluster.wait_guest("copy", state="stopped")
+            act(n1, "monitor", NOT_RUNNING, "copy has no process", **wrong)
+            act(n1, "stop", **wrong)
+    n1.agent("kill")
+    for _ in range(2):
+        act(n1, "stop", **wrong)
+        act(n1, "monitor", NOT_RUNNING, **wrong)
+    assert n1.exec("domus", "resource", "probe", "copy", check=False).returncode == 3
+    n1.agent("start")
+    assert cluster.processes() == first
+
+
+def test_a_stop_ends_the_hold_on_a_guest(cluster: Cluster, nodes: list[Node]) -> None:
+    """A resource with a new guest leaves its former one alone, also without the agent."""
+    n1 = nodes[0]
+    act(n1, "start")
+    processes = cluster.processes()
+    cluster.ask("guest", "manage", "web1", "domus")
+    act(n1, "monitor", CRM_meta_interval=10000)
+    act(n1, "stop")
+    other = {"config": write_config(cluster, "web0"), "CRM_meta_interval": 10000}
+    n1.agent("kill")
+    act(n1, "monitor", NOT_RUNNING, **other)
+    act(n1, "stop", force_stop=1, **other)
+    n1.agent("start")
+    cluster.repair()
+    cluster.ask("guest", "manage", "web1", "pacemaker")
+    assert cluster.processes() == processes
 
 
 def test_show_waits_through_a_migration(cluster: Cluster, nodes: list[Node]) -> None:

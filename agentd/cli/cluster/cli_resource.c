@@ -44,28 +44,23 @@ static bool print_json(struct cli *cli, json_t *result)
 
 /* ---- without the agent ---- */
 
-static int read_definition(struct cli *cli, const char *path, struct guest_spec **ret)
-{
-	_cleanup_(buf_free) struct buf text = { 0 };
-	struct err err;
-	int rc = cli_read_file(cli, path, SPEC_MAX, &text);
-
-	if (rc || spec_parse(buf_cstr(&text), text.len, ret, &err) == 0)
-		return rc;
-	return cli_error(cli, EXIT_USAGE, "%s is not the definition of a Domus guest: %s", path,
-			 strchr(buf_cstr(&text), '{')
-				 ? err.text
-				 : "it is not JSON; see domus-guest(5), or run "
-				   "`domus import pacemaker` on the CIB with the old resource");
-}
-
 static int run_read(struct cli *cli)
 {
+	_cleanup_(buf_free) struct buf text = { 0 };
 	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
-	int rc = read_definition(cli, cli->args[0], &spec);
+	struct err err;
+	int rc = cli_read_file(cli, cli->args[0], SPEC_MAX, &text);
 
 	if (rc)
 		return rc;
+	if (spec_parse(buf_cstr(&text), text.len, &spec, &err) < 0)
+		return cli_error(
+			cli, EXIT_USAGE, "%s is not the definition of a Domus guest: %s",
+			cli->args[0],
+			strchr(buf_cstr(&text), '{')
+				? err.text
+				: "it is not JSON; see domus-guest(5), or run "
+				  "`domus import pacemaker` on the CIB with the old resource");
 	if (!print_json(cli, json_pack("{s:s, s:i, s:i}", "name", spec->name, "vcpus",
 				       (int)spec->vcpus, "memory_mib", (int)spec->memory_mib)))
 		fprintf(cli->io->out, "%s %u %u\n", spec->name, spec->vcpus, spec->memory_mib);
@@ -97,43 +92,23 @@ static int find_guest(const char *dir, const char *name, struct guest_process *r
 	return rc == -ESRCH ? xen_by_hand_find(cli_run_dir(), name, ret, ret_err) : rc;
 }
 
-/* @name NULL: any guest. 0, or the exit code. */
-static int probe(struct cli *cli, const char *name, struct guest_process *ret)
+static int run_probe(struct cli *cli)
 {
 	_cleanup_(buf_free) struct buf dir = { 0 };
+	struct guest_process process;
 	struct err err;
-	int rc = find_guest(records_dir(&dir), name, ret, &err);
+	const char *name = strcmp(cli->args[0], "-") ? cli->args[0] : NULL; /* "-": any guest */
+	int rc = find_guest(records_dir(&dir), name, &process, &err);
 
 	if (rc == -ESRCH)
 		return cli_error(cli, reply_exit_code(REPLY_NOT_FOUND),
 				 "%s has %sprocess on this host", name ?: "no guest",
 				 name ? "no " : "a ");
-	return rc < 0 ? cli_error(cli, 1, "%s", err.text) : 0;
-}
-
-static int probe_defined(struct cli *cli)
-{
-	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
-	struct guest_process process;
-	int rc = read_definition(cli, cli->args[0], &spec) ?: probe(cli, spec->name, &process);
-
-	if (rc == 0 &&
-	    !print_json(cli, json_pack("{s:i, s:s}", "pid", process.pid, "name", spec->name)))
-		fprintf(cli->io->out, "%d %s\n", process.pid, spec->name);
-	return rc;
-}
-
-static int run_probe(struct cli *cli)
-{
-	struct guest_process process;
-	int rc;
-
-	if (strchr(cli->args[0], '/'))
-		return probe_defined(cli);
-	rc = probe(cli, strcmp(cli->args[0], "-") ? cli->args[0] : NULL, &process);
-	if (rc == 0 && !print_json(cli, json_pack("{s:i}", "pid", process.pid)))
+	if (rc < 0)
+		return cli_error(cli, 1, "%s", err.text);
+	if (!print_json(cli, json_pack("{s:i}", "pid", process.pid)))
 		fprintf(cli->io->out, "%d\n", process.pid);
-	return rc;
+	return 0;
 }
 
 static int run_end(struct cli *cli)
@@ -280,8 +255,8 @@ static int run_migrate(struct cli *cli)
 const struct cli_verb cli_resource_verbs[] = {
 	{ "read", "FILE", 1, 1, 0, "print a definition's name, vCPUs and memory; works offline",
 	  run_read, 0 },
-	{ "probe", "GUEST|/FILE", 1, 1, 0,
-	  "print the pid of the guest's local process; works offline", run_probe, 0 },
+	{ "probe", "GUEST", 1, 1, 0, "print the pid of the guest's local process; works offline",
+	  run_probe, 0 },
 	{ "end", "GUEST GRACE WAIT", 3, 3, 0,
 	  "shut the local process down, then kill it; works offline", run_end, 0 },
 	{ "show", "RESOURCE GUEST|- [INDEX]", 2, 3, 0, "print the guest's state in one line",
