@@ -18,6 +18,11 @@ static bool blame_sign(const char *key, const char *text, struct err *ret_err)
 	return sign != NULL;
 }
 
+static bool takes_any_sign(const struct spec_key *key)
+{
+	return key->type == &spec_text || key->type == &spec_path;
+}
+
 int spec_object_read(const struct spec_key *keys, json_t *object, void *base, struct err *ret_err)
 {
 	const char *name;
@@ -35,7 +40,7 @@ int spec_object_read(const struct spec_key *keys, json_t *object, void *base, st
 		if (!key)
 			return spec_key_unknown(keys, name, ret_err);
 		r = key->type->read(key, value, (char *)base + key->offset, ret_err);
-		if (r < 0 && blame_sign(name, json_string_value(value), ret_err))
+		if (r < 0 && !takes_any_sign(key) && blame_sign(name, json_string_value(value), ret_err))
 			return -EINVAL;
 		if (r < 0)
 			return r;

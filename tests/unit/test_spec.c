@@ -305,6 +305,7 @@ static void test_signs(void **state)
 		{ "{\n\"name\":\"M\xfcller\"}", "line 2 is not UTF-8: save the file as UTF-8" },
 		{ "{\"name\u200b\":\"a\"}", "holds a zero-width space" },
 		{ "{\"name\":\"web\u20131\"}", "\"name\" holds a long dash" },
+		{ "{\"description\":\"a \u2013 b\\tc\"}", "a text of one line" },
 	};
 
 	(void)state;
