@@ -188,7 +188,7 @@ file systems that support that (XFS, Btrfs), and a full copy on others. A snapsh
 volume, even a sparse one. QEMU writes it under the temporary name _.NAME@SNAPSHOT.domus-new_.
 
 A new volume is written under a hidden name, and gets its own name only when it is complete and on disk. It never replaces another file. If the disk is full, nothing is left behind.
-If the node dies meanwhile, a file _.NAME.\*.domus-new_ may remain. That file is not a volume; after a day, the next volume creation in this directory removes it.
+If the node dies meanwhile, a file _.NAME.ID.domus-new_ may remain, with 16 characters for ID. That file is not a volume; after a day, the next volume creation in this directory removes it.
 
 Deleting a volume removes its file, if no guest refers to it. A missing directory is an error, and does not count as a deleted volume.
 

@@ -11,10 +11,15 @@
 
 #define ALARMS_MAX 20 /* one missing folder can fail the backups of all guests */
 
+static bool has_place(const struct guest *g)
+{
+	return g->backups && g->backups->place[0];
+}
+
 /* "": the place of its schedule or its last backup, if it has one. */
 static const char *usual_path(const struct model *m, const struct guest *g)
 {
-	if (g->backups && g->backups->place[0])
+	if (has_place(g))
 		return "";
 	if (g->backups && g->backups->turns.n)
 		return backup_job_path(m, g->backups->turns.v->job);
@@ -39,6 +44,10 @@ static void order_to_place(struct api *api, struct call *call, struct command *c
 	    !repository_at(m, c->text[0] || !g->backups ? c->text : g->backups->place))
 		call_fail(call, REPLY_DENIED,
 			  "only root may back up to a directory that is no repository");
+	else if (c->kind == CMD_BACKUP_CREATE && !c->text[0] && !has_place(g) && m->repositories.n)
+		call_fail(call, REPLY_REFUSED,
+			  "there are several repositories; choose one for %s, such as --to %s",
+			  g->name, m->repositories.v->name);
 	else
 		api_order(api, call, c);
 }

@@ -48,6 +48,8 @@ def test_a_drill_and_then_the_real_thing(own):
     applied = say(own, "apply", "/srv/site")
     assert applied.returncode == REFUSED and "domus cluster restore /srv/nas" in applied.stdout and not own.ask("pool", "list")
     assert refusal(lambda: own.ask(*RESTORE[:3])).status == 2
+    (own.lab.folder / "srv/latin").write_bytes("zwölf große Boxkämpfer".encode("cp1252"))
+    assert "not UTF-8" in refusal(lambda: own.ask(*RESTORE[:4], "/srv/latin")).text
     newest = max(directory.glob(".domus/*/2*.json"))
     sound = newest.read_text()
     newest.write_text(sound.replace("/bin/true", "/bin/evil"))

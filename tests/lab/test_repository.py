@@ -136,6 +136,7 @@ def test_an_old_name_leads_to_the_newest_backup(cluster, second_repository):
             assert f"under the name frog; the newest is {new}" in say(cluster, "backup", verb, "tadpole", *words).stderr
 
     make(cluster, "tadpole")
+    assert "such as --to nas" in refusal(lambda: cluster.ask("backup", "create", "tadpole")).text
     cluster.ask("backup", "create", "tadpole", "--to", "nas")
     cluster.ask("guest", "rename", "tadpole", "frog")
     cluster.ask("backup", "create", "frog", "--to", "usb")

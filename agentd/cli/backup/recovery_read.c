@@ -5,6 +5,7 @@
 #include "cli/text.h"
 
 #include "base/mem.h"
+#include "base/saved.h"
 #include "backup/configuration.h"
 #include "backup/request.h"
 #include "backup/seal.h"
@@ -172,6 +173,10 @@ static int unseal(struct recovery *r)
 				 "devices and alerts");
 	if (seal_derive(passphrase, cli_str(r->stored, "salt"), key))
 		r->secrets = configuration_unseal(r->stored, key);
+	if (!r->secrets && saved_bad_line(passphrase))
+		return cli_error(r->cli, EXIT_REFUSED,
+				 "cluster restore: the passphrase is wrong, and it is not UTF-8; "
+				 "save its file as UTF-8");
 	if (!r->secrets)
 		return cli_error(r->cli, EXIT_REFUSED,
 				 "cluster restore: the passphrase is wrong, or %s was changed",
