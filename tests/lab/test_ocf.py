@@ -266,6 +266,29 @@ def test_a_stop_ends_the_hold_on_a_guest(cluster: Cluster, nodes: list[Node]) ->
     assert cluster.processes() == processes
 
 
+def test_a_guest_that_was_handed_over_has_one_resource(cluster: Cluster, nodes: list[Node]) -> None:
+    """The first probe takes it, though the ledger names no resource yet."""
+    n1 = nodes[0]
+    act(n1, "start")
+    processes = cluster.processes()
+    cluster.ask("guest", "manage", "web1", "domus")
+    act(n1, "stop")
+    cluster.ask("guest", "manage", "web1", "pacemaker")
+    assert cluster.guest()["resource"] is None
+    act(n1, "monitor")
+    act(n1, "monitor", CONFIGURED, "as the resource vm", resource="second")
+    act(n1, "stop", resource="second", force_stop=1)
+    act(n1, "monitor", CRM_meta_interval=10000)
+    assert cluster.processes() == processes
+
+
+def test_a_stop_after_a_change_of_name(cluster: Cluster, nodes: list[Node]) -> None:
+    """It ends the guest that the resource has started."""
+    act(nodes[0], "start")
+    act(nodes[0], "stop", config="", name="web0", force_stop=1)
+    assert not cluster.processes()
+
+
 def test_show_waits_through_a_migration(cluster: Cluster, nodes: list[Node]) -> None:
     """Its wait has a limit, after which it shows the migration."""
     act(nodes[0], "start")
