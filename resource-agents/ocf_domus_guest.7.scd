@@ -52,7 +52,7 @@ All but *config* and *name* can be changed without a restart of the guest.
 
 If *config* names another guest by now, the resource keeps the one that it has started until its next stop. A stop also ends that guest after a change of *name*.
 
-Each node records in _/run/domus/resources_ which guest a resource has there, from its start or arrival until its stop. The name stays afterwards, in case the file is gone.
+Each node records in _/run/domus/resources_ which guest a resource has there, from its start or arrival until its stop, or a probe that finds no process. The name stays afterwards, in case the file is gone.
 Without the file, the record and the agent, any guest on the node could be this resource's. The action then waits for the agent, and fails with 1 at its timeout.
 If the target's agent fails before *migrate_from*, only the file names the guest there, and a stop misses the guest if the file names another. *name* avoids both.
 Delete the record of a resource that was removed without a stop: it keeps other resources from the guest.

@@ -276,10 +276,27 @@ def test_a_guest_that_was_handed_over_has_one_resource(cluster: Cluster, nodes: 
     cluster.ask("guest", "manage", "web1", "pacemaker")
     assert cluster.guest()["resource"] is None
     act(n1, "monitor")
-    act(n1, "monitor", CONFIGURED, "as the resource vm", resource="second")
+    act(n1, "monitor", CONFIGURED, "/run/domus/resources/vm if vm is gone", resource="second")
     act(n1, "stop", resource="second", force_stop=1)
     act(n1, "monitor", CRM_meta_interval=10000)
     assert cluster.processes() == processes
+
+
+def test_a_probe_that_finds_nothing_ends_the_hold(cluster: Cluster, nodes: list[Node]) -> None:
+    """After a migration by hand and a refresh, Pacemaker stops the resource only on the new node."""
+    n1, n2, _ = nodes
+    act(n1, "start")
+    cluster.ask("guest", "migrate", "web1", "n2", "--force")
+    wait_for(lambda: not n1.guests(), 20, "the source's process stays", 0.02)
+    act(n1, "monitor", NOT_RUNNING)
+    act(n2, "monitor")
+    cluster.ask("guest", "manage", "web1", "domus")
+    act(n2, "stop")
+    cluster.ask("guest", "migrate", "web1", "n1")
+    cluster.ask("guest", "manage", "web1", "pacemaker")
+    act(n1, "monitor", resource="second")
+    act(n1, "stop", resource="second", force_stop=1)
+    assert not n1.guests()
 
 
 def test_a_stop_after_a_change_of_name(cluster: Cluster, nodes: list[Node]) -> None:
