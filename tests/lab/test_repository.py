@@ -57,6 +57,14 @@ def test_a_backup_of_a_stopped_guest_outlasts_its_agent(cluster, nas):
     assert not cluster.guest("slow")["backups"]["failed"] and len(ids(cluster, "slow")) == 2
 
 
+def test_a_restore_leaves_the_start_to_pacemaker(cluster, nas):
+    make(cluster, "paced")
+    cluster.ask("backup", "create", "paced", "--to", "nas")
+    cluster.ask("guest", "manage", "paced", "pacemaker")
+    said = cluster.lab.nodes[0].exec("domus", "backup", "restore", "paced", "--force", "--yes").stdout
+    assert "enable its resource in Pacemaker" in said and "domus guest start" not in said
+
+
 def test_an_id_finds_a_backup_under_a_forgotten_name(cluster, nas):
     make(cluster, "maiden")
     cluster.ask("backup", "create", "maiden", "--to", "nas")

@@ -175,6 +175,8 @@ static void print_result(const struct restore *r, const json_t *volumes)
 		cli_say(r->cli,
 			"it has expired; run `domus guest expire %s never` before you start it",
 			r->name);
+	else if (r->request && !strcmp(cli_str(r->old.result, "manager"), "pacemaker"))
+		cli_say(r->cli, "to start the guest, enable its resource in Pacemaker");
 	else if (r->request)
 		cli_say(r->cli, "start the guest with `domus guest start %s`", r->name);
 	if (r->request && !r->old.result)
