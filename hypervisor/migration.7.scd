@@ -49,14 +49,17 @@ If the guest dirties its memory faster than it can be sent, Domus escalates in t
 . It throttles the guest.
 . It fails the migration, and reports the reason.
 
+# LOSS OF THE AGENT
+
+If the source's agent dies and the migration reaches its last pass, the guest stays paused until the agent is back or the node is fenced.
+Such a migration can be reported with 0 ms of time and downtime.
+
 # STORAGE MIGRATION
 
 *--with-disks* also moves volumes from a node's local directory to the target's directory of the same pool. *node drain --with-disks* does this for all guests of the node.
 The source files are removed afterwards. A linked clone becomes a full clone.
 
 Volumes with snapshots or linked clones cannot be moved, nor can ISOs that other guests also use.
-
-If the source's agent dies during the last pass of a storage migration, the guest stays paused until the agent is back.
 
 # SEE ALSO
 
