@@ -5,6 +5,7 @@
 #include "storage_answer.h"
 #include "storage_kit.h"
 
+#include "base/buf.h"
 #include "base/loop.h"
 #include "base/mem.h"
 #include "storage/storage.h"
@@ -12,6 +13,7 @@
 #include <dirent.h>
 #include <sched.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
 #include <sys/stat.h>
@@ -335,16 +337,36 @@ static void full_disk(void **state)
 	mem_freep(&small);
 }
 
+/* Puts an ln that never returns into the PATH, so that no creation gets to its end. */
+static void stall_creations(const struct fixture *f)
+{
+	_cleanup_(buf_free) struct buf path = { 0 };
+	char *ln = kit_path(f->dir, "ln");
+	FILE *file = fopen(ln, "we");
+
+	assert_non_null(file);
+	assert_true(fputs("#!/bin/sh\nexec sleep 600\n", file) >= 0);
+	assert_int_equal(fclose(file), 0);
+	assert_int_equal(chmod(ln, 0700), 0);
+	buf_printf(&path, "%s:%s", f->dir, getenv("PATH"));
+	assert_int_equal(setenv("PATH", buf_cstr(&path), 1), 0);
+	mem_freep(&ln);
+}
+
 /* Children of an ended storage are ended with it; what they had begun under a hidden name is no
  * volume. */
 static void ended_in_between(void **state)
 {
 	struct fixture *f = *state;
 	struct result r = { 0 };
+	char *path = mem_strdup(getenv("PATH"));
 
+	stall_creations(f);
 	assert_int_equal(storage_create(f->storage, "files", "web1", MIB, on_done, &r, &r.err), 0);
 	assert_int_equal(storage_list(f->storage, "files", on_list, &r, &r.err), 0);
 	storage_free(f->storage);
+	assert_int_equal(setenv("PATH", path, 1), 0);
+	mem_freep(&path);
 	f->storage = storage_new(&f->env, &f->children, backends);
 	assert_false(r.done);
 	assert_int_equal(set_pool(f, f->dir, NULL), 0);
