@@ -342,11 +342,8 @@ static void stall_creations(const struct fixture *f)
 {
 	_cleanup_(buf_free) struct buf path = { 0 };
 	char *ln = kit_path(f->dir, "ln");
-	FILE *file = fopen(ln, "we");
 
-	assert_non_null(file);
-	assert_true(fputs("#!/bin/sh\nexec sleep 600\n", file) >= 0);
-	assert_int_equal(fclose(file), 0);
+	kit_write(ln, "#!/bin/sh\nexec sleep 600\n");
 	assert_int_equal(chmod(ln, 0700), 0);
 	buf_printf(&path, "%s:%s", f->dir, getenv("PATH"));
 	assert_int_equal(setenv("PATH", buf_cstr(&path), 1), 0);
