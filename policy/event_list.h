@@ -92,8 +92,8 @@ EVENT(TASK_LOST, "task.lost", WARNING, "task {task} ({kind} {object}) is lost[: 
       "kind", "object")
 EVENT(TASK_CANCEL_REQUESTED, "task.cancel-requested", INFO,
       "task {task} ({kind} {object}) is being cancelled", "#task", "kind", "object")
-EVENT(TASK_CANCELLED, "task.cancelled", INFO, "task {task} ({kind} {object}) is cancelled", "#task",
-      "kind", "object")
+EVENT(TASK_CANCELLED, "task.cancelled", INFO,
+      "task {task} ({kind} {object}) is cancelled[: {cause}]", "#task", "kind", "object")
 EVENT(TASK_LEFT_GUEST, "task.left-guest", INFO,
       "task {task} ended before it started this guest; removing it", "#task")
 EVENT(TASK_LEFT_VOLUME, "task.left-volume", INFO,
@@ -727,7 +727,12 @@ EVENT(CAUSE_INCOMPLETE, "cause.incomplete", NONE, "it is an incomplete copy")
 EVENT(CAUSE_CANCELLED, "cause.cancelled", NONE, "its creation was cancelled")
 EVENT(CAUSE_TASK_NODE_GONE, "cause.task-node-gone", NONE, "its node {node} went down", "@node")
 EVENT(CAUSE_TASK_AGENT_GONE, "cause.task-agent-gone", NONE,
-      "its agent was restarted, or lost its majority before the task began")
+      "its agent was restarted, or could not start it without a majority")
+EVENT(CAUSE_TASK_RESTORED, "cause.task-restored", NONE,
+      "[{cause}; ]the backup was already restored, and any replaced volumes are kept")
+EVENT(CAUSE_TASK_DELETED, "cause.task-deleted", NONE,
+      "[{cause}; ]the deletion had already begun, and the cluster completes it")
+EVENT(CAUSE_TASK_KEPT, "cause.task-kept", NONE, "[{cause}; ]what it had finished stays")
 EVENT(CAUSE_TASK_KILLED, "cause.task-killed", NONE, "its process was killed by signal {signal}",
       "#signal")
 EVENT(CAUSE_TASK_ABANDONED, "cause.task-abandoned", NONE,

@@ -85,7 +85,8 @@ static int exchange(void *ctx, const char *request, size_t len, int timeout_ms,
 		return err_set(ret_err, -ETIMEDOUT, "the agent did not answer within %d s",
 			       timeout_ms / 1000);
 	if (n == -ENOTCONN || n == -ECONNRESET || n == -ECONNREFUSED || n == -EPIPE)
-		return err_set(ret_err, -ENOTCONN, "the agent exited before it answered");
+		return err_set(ret_err, -ENOTCONN,
+			       "the agent exited before it answered; an order may stand all the same");
 	if (n < 0)
 		return err_set(ret_err, (int)n, "asking the agent: %s", strerror((int)-n));
 	return 0;

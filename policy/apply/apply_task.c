@@ -34,6 +34,34 @@ static void tell(struct model *m, const struct task *t, enum event_kind kind, st
 					 cause));
 }
 
+/* The step after which a task of this kind cannot be taken back, and what is said of it then. */
+static const struct {
+	enum command_kind step;
+	enum event_kind said;
+} last_steps[TASK_KIND_MAX] = {
+	[TASK_RESTORE] = { CMD_GUEST_RESTORE, EVENT_CAUSE_TASK_RESTORED },
+	[TASK_DELETE] = { CMD_GUEST_UNDEFINE, EVENT_CAUSE_TASK_DELETED },
+	[TASK_TEMPLATE_DELETE] = { CMD_TEMPLATE_DELETE, EVENT_CAUSE_TASK_DELETED },
+};
+
+static bool keeps(const struct task *t, const struct command *c)
+{
+	return c->kind == CMD_TASK_KEEP ||
+	       (last_steps[t->kind].said && c->kind == last_steps[t->kind].step);
+}
+
+/* "Cancelled" and "lost" read as if nothing had happened. That a cancel kills the process is no news. */
+static void tell_what_stays(const struct model *m, struct task *t)
+{
+	struct notice kept = NOTICE_OF(last_steps[t->kind].said ?: EVENT_CAUSE_TASK_KEPT);
+
+	if (t->state == TASK_CANCELLED)
+		STRCPY(t->result, t->has_kept ? notice_store(m->level, kept).text : "");
+	if (t->state == TASK_LOST && t->has_kept)
+		STRCPY(t->result,
+		       notice_store(m->level, notice_because(kept, notice_load(t->result))).text);
+}
+
 void task_end(struct model *m, struct task *t, enum task_state state, const char *stored_result)
 {
 	static const enum event_kind kinds[TASK_STATE_MAX] = {
@@ -42,16 +70,18 @@ void task_end(struct model *m, struct task *t, enum task_state state, const char
 		[TASK_CANCELLED] = EVENT_TASK_CANCELLED,
 		[TASK_LOST] = EVENT_TASK_LOST,
 	};
-	bool has_cause = stored_result[0] && (state == TASK_FAILED || state == TASK_LOST);
 
 	t->state = state;
 	t->ended = m->index;
 	t->ended_us = m->time_us;
 	STRCPY(t->result, stored_result);
+	if (t->node && t->kind != TASK_JOB_PART)
+		tell_what_stays(m, t);
 	leftovers_drop_planned(t);
 	if (state == TASK_DONE)
 		leftovers_keep(t);
-	tell(m, t, kinds[state], has_cause ? notice_load(t->result) : NO_NOTICE);
+	tell(m, t, kinds[state],
+	     t->result[0] && state != TASK_DONE ? notice_load(t->result) : NO_NOTICE);
 	if (t->kind == TASK_JOB_PART)
 		part_task_ended(m, t);
 }
@@ -307,6 +337,7 @@ void tasks_follow(struct model *m, const struct command *c)
 		struct task *t = &m->tasks.v[i];
 
 		t->has_changed |= c && c->by_task == t->id && c->kind != CMD_TASK_CLAIM;
+		t->has_kept |= c && c->by_task == t->id && keeps(t, c);
 		if (t->node)
 			leftovers_follow(m, t, c);
 		else if (t->state == TASK_RUNNING)

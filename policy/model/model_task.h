@@ -112,6 +112,7 @@ struct task {
 	char new_guest[MODEL_NAME_MAX];
 	bool defined;
 	bool has_changed; /* anything but its own record */
+	bool has_kept;    /* a change that stays, however it ends */
 	bool repeats;     /* elsewhere, once its node is proven off */
 };
 typedef VEC(struct task) task_list;

@@ -68,6 +68,7 @@ static const struct field task_rows[] = {
 	ROW(8, I64, task, ended_us),
 	ROW(9, U32, task, exit_code),
 	ROW(24, BOOL, task, has_changed),
+	ROW(26, BOOL, task, has_kept),
 	ROW(10, U64, task, id, ALWAYS),
 	ROW(11, ID, task, incarnation),
 	ENUM(12, task, kind, TASK_KIND_MAX, task_kind_text, ALWAYS),

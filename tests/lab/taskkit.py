@@ -6,10 +6,11 @@ from __future__ import annotations
 import ctypes
 import fcntl
 import os
+import shutil
 import signal
 import socket
 import subprocess
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from pathlib import Path
 from typing import Iterator
 
@@ -27,6 +28,21 @@ def held(file: Path) -> Iterator[None]:
     signal.signal(signal.SIGIO, signal.SIG_IGN)
     with open(file, "r+b") as lease:
         fcntl.fcntl(lease, fcntl.F_SETLEASE, fcntl.F_WRLCK)
+        yield
+
+
+@contextmanager
+def renames_held(cluster: Cluster) -> Iterator[None]:
+    """No file is renamed to NAME-replaced meanwhile. A directory pool does that with ln."""
+    shared = cluster.lab.folder / "srv"
+    shutil.copy("/usr/bin/ln", shared / "ln")
+    (shared / "held-ln").write_text('#!/bin/sh\ncase $* in *-replaced*) flock -s /srv/renames true ;; esac\nexec /srv/ln "$@"\n')
+    (shared / "held-ln").chmod(0o755)
+    with open(shared / "renames", "w") as lock, ExitStack() as mounts:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        for node in cluster.lab.nodes:
+            node.exec("mount", "--bind", "/srv/held-ln", "/usr/bin/ln")
+            mounts.callback(node.exec, "umount", "--lazy", "/usr/bin/ln")
         yield
 
 

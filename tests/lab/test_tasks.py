@@ -14,7 +14,7 @@ import pytest
 from clusterkit import REFUSED, refusal
 from labkit import domus, wait_for
 from labproc import catches
-from taskkit import await_none, begin, belongings, disconnect, held, open_tasks, strike, workers
+from taskkit import await_none, begin, belongings, disconnect, held, open_tasks, renames_held, strike, workers
 
 
 @pytest.fixture
@@ -128,6 +128,26 @@ def test_a_restore_refuses_a_start_and_a_rename(cluster, gold):
             assert refused.status == REFUSED and f"task {task['id']} (restore, by root)" in refused.text
     errors = restore.communicate(timeout=90)[1]
     assert restore.returncode == 0, errors
+
+
+@pytest.mark.parametrize("way, state", [("ctrl-c", "cancelled"), ("agent", "lost")])
+def test_a_restore_that_is_interrupted_too_late_says_so(cluster, way, state):
+    node, name, said = cluster.node("n1"), f"late-{state}", "the backup was already restored"
+    (cluster.lab.folder / "srv" / name).mkdir()
+    cluster.define(name)
+    cluster.ask("backup", "create", name, "--to", f"/srv/{name}")
+    with renames_held(cluster), begin(node, "backup", "restore", name) as restore:
+        wait_for(lambda: (f"{name}-replaced", "ready") in belongings(cluster)["volumes"], 60, "no volume is replaced", 0.02)
+        (task,) = open_tasks(cluster)
+        strike(cluster, node, restore, way)
+        errors = restore.communicate(timeout=90)[1]
+    cluster.settle()
+    await_none(cluster)
+    ended = cluster.ask("task", "show", str(task["id"]))
+    assert ended["state"] == state and said in ended["result"]
+    assert said in errors or f"see `domus task show {task['id']}`" in errors
+    wait_for(lambda: cluster.disk(name).exists() and cluster.disk(f"{name}-replaced").exists()
+             and not any(volume["doing"] for volume in cluster.ask("volume", "list")), 60, "the renames do not end")
 
 
 def test_many_at_once(cluster):

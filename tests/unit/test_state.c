@@ -235,7 +235,7 @@ static void fill_users(struct model *m)
 {
 	const struct actor actor = { ACTOR_USER, 1, "ann" };
 	const struct task_object disk = { OBJECT_VOLUME, "p", "disk" };
-	struct task t = { 1, TASK_CLONE, TASK_LOST, actor, 1, { { 1 } }, disk, disk, 1, 1, 1, "bob", 1, "no", { 0 }, "web1", true, true, true };
+	struct task t = { 1, TASK_CLONE, TASK_LOST, actor, 1, { { 1 } }, disk, disk, 1, 1, 1, "bob", 1, "no", { 0 }, "web1", true, true, true, true };
 
 	vec_push(&m->past_tasks, t);
 	vec_push(&t.volumes, (struct leftover){ "p", "disk", 1, LEFTOVER_PLANNED });

@@ -60,11 +60,20 @@ static struct arena *begin(void)
 	return a;
 }
 
+static uint64_t submit_as(struct arena *a, uint32_t node, const char *kind)
+{
+	struct command c = {
+		.kind = CMD_TASK_SUBMIT, PERSON, .node = node, .incarnation = arena_life(a, node)
+	};
+
+	STRCPY(c.detail, kind);
+	assert_int_equal(arena_apply(a, &c), 0);
+	return a->m->index;
+}
+
 static uint64_t submit(struct arena *a, uint32_t node)
 {
-	APPLY(a, .kind = CMD_TASK_SUBMIT, PERSON, .detail = "clone", .node = node,
-	      .incarnation = arena_life(a, node));
-	return a->m->index;
+	return submit_as(a, node, "clone");
 }
 
 static int claim(struct arena *a, uint64_t task)
@@ -250,6 +259,37 @@ static void test_the_second_task_is_refused(void **state)
 	arena_free(a);
 }
 
+static struct sentence result_after(const char *kind, enum command_kind step, bool is_cancelled)
+{
+	struct arena *a = begin();
+	struct command end = { .kind = CMD_TASK_END, .node = 1 };
+	struct notice result;
+
+	APPLY(a, .kind = CMD_GUEST_DEFINE, .guest = with("web", "old"));
+	end.operation = submit_as(a, 1, kind);
+	APPLY(a, .kind = step, .by_task = end.operation, .detail = "guest", .name = "web");
+	if (is_cancelled)
+		APPLY(a, .kind = CMD_TASK_CANCEL, PERSON, .operation = end.operation);
+	STRCPY(end.reason, notice_store(TASK_LEVEL, NOTICE(CAUSE_TASK_KILLED, "9")).text);
+	assert_int_equal(arena_apply(a, &end), 0);
+	result = notice_load(task_find(a->m, end.operation)->result);
+	arena_free(a);
+	return notice_sentence(result);
+}
+
+static void test_an_interrupted_task_tells_what_stays(void **state)
+{
+	(void)state;
+	assert_string_equal(result_after("delete", CMD_TASK_CLAIM, true).text, "");
+	assert_string_equal(result_after("delete", CMD_TASK_CLAIM, false).text,
+			    "its process was killed by signal 9");
+	assert_string_equal(result_after("delete", CMD_GUEST_UNDEFINE, true).text,
+			    "the deletion had already begun, and the cluster completes it");
+	assert_string_equal(result_after("clone", CMD_GUEST_UNDEFINE, true).text, "");
+	assert_string_equal(result_after("apply", CMD_TASK_KEEP, false).text,
+			    "its process was killed by signal 9; what it had finished stays");
+}
+
 static void test_a_restore_refuses_starts_and_renames(void **state)
 {
 	struct arena *a = begin();
@@ -350,6 +390,7 @@ int main(void)
 		cmocka_unit_test(test_a_delete_is_all_or_nothing),
 		cmocka_unit_test(test_a_lost_node_needs_its_proof),
 		cmocka_unit_test(test_the_second_task_is_refused),
+		cmocka_unit_test(test_an_interrupted_task_tells_what_stays),
 		cmocka_unit_test(test_a_restore_refuses_starts_and_renames),
 		cmocka_unit_test(test_records_are_bounded),
 		cmocka_unit_test(test_migrations_and_drains_are_tracked),

@@ -220,8 +220,8 @@ int task_tell_end(struct cli *cli, const json_t *task)
 	if (is(task, "done"))
 		return 0;
 	if (is(task, "cancelled"))
-		return cli_error(cli, code, "%s was cancelled by %s", title_of(task).text,
-				 cli_str(task, "cancelled_by"));
+		return cli_error(cli, code, "%s was cancelled by %s%s%s", title_of(task).text,
+				 cli_str(task, "cancelled_by"), *result ? ": " : "", result);
 	return cli_error(cli, code, "%s %s%s%s", title_of(task).text,
 			 is(task, "lost") ? "is lost" : "failed", *result ? ": " : "", result);
 }
@@ -282,8 +282,9 @@ static int run_cancel(struct cli *cli)
 	if (ret || cli_json(cli, &r))
 		return ret;
 	if (is(r.result, "running") || is(r.result, "cancelled"))
-		cli_say(cli, "%s %s", is(r.result, "running") ? "cancelling" : "cancelled",
-			title_of(r.result).text);
+		cli_say(cli, "%s %s%s%s", is(r.result, "running") ? "cancelling" : "cancelled",
+			title_of(r.result).text, *cli_str(r.result, "result") ? ": " : "",
+			cli_str(r.result, "result"));
 	else
 		cli_say(cli, "%s ended before it was cancelled: it is %s", title_of(r.result).text,
 			cli_str(r.result, "state"));

@@ -139,7 +139,7 @@ static int follow_to_end(struct follower *f, const struct reply *submitted)
 		return task_tell_end(cli, r.result);
 	return cli_fail(
 		cli, is_known ? REPLY_UNKNOWN : REPLY_NO_AGENT,
-		"task %lld has lost its %s; see `domus task show %lld`, and run the command "
+		"task %lld has lost its %s; see `domus task show %lld` before you run the command "
 		"again",
 		(long long)f->task, is_known ? "process" : "agent", (long long)f->task);
 }

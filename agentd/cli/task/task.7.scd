@@ -75,6 +75,8 @@ These stay:
 
 A delete that has removed its guest or template is completed, also after a cancel.
 
+The result of a cancelled or lost task tells if it had already restored a backup, begun a deletion, or finished steps that stay.
+
 If the task's node is lost, the cleanup waits until that node is back, or proven off by its fence device, the guard (watchdog self-fencing) or *node confirm-off*. *task show* lists the volumes that wait.
 After *ledger force* or *ledger import* nothing is deleted, since a guest may have used those volumes in changes that are lost.
 
