@@ -191,6 +191,10 @@ static void check_fence(const struct check_facts *f, findings *ret)
 		SEVERITY_WARNING, "when it is lost, its guests are not started elsewhere until an operator confirms that it is off",
 		"domus fence set NODE AGENT KEY=VALUE..., or domus guard on; without both: domus node confirm-off NODE each time"
 	};
+	static const struct advice none_of_two = {
+		SEVERITY_WARNING, "when it is lost, its guests are not started elsewhere until an operator confirms that it is off",
+		"domus fence set NODE AGENT KEY=VALUE...; without it: domus ledger force --verified-off NODE each time"
+	};
 	static const struct advice unfenced = {
 		SEVERITY_ERROR, "its guests stay down until it is proven off", "power it off, verify that, then run `domus node confirm-off NODE`"
 	};
@@ -216,7 +220,7 @@ static void check_fence(const struct check_facts *f, findings *ret)
 		if (!n->fence_agent[0] && (guard_proves(n) || (n->arbiter && f->model->guard.on)))
 			continue;
 		if (!n->fence_agent[0])
-			finding_add(ret, &none, about, "it has no fence device");
+			finding_add(ret, f->voters->n == 2 ? &none_of_two : &none, about, "it has no fence device");
 		else if (n->fence_attempts && !node_online(n) && n->state != NODE_FENCED)
 			finding_add(ret, &unfenced, about, "it is lost and could not be fenced: %s", n->device.why);
 		else if (n->device.trust == FENCE_UNFIT)

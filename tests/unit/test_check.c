@@ -386,6 +386,23 @@ static void test_voters(void **state)
 	assert_int_equal(f->found.n, 0);
 }
 
+/* One of two has no majority, which confirm-off needs. */
+static void test_advice_for_two_without_fencing(void **state)
+{
+	struct fixture *f = *state;
+	const struct finding *x;
+	size_t forces = 0;
+
+	model_node(f->model, 2)->fence_agent[0] = '\0';
+	f->voters.n = 2;
+	check(f);
+	vec_each(x, &f->found) {
+		assert_null(strstr(x->remedy, "confirm-off"));
+		forces += strstr(x->remedy, "ledger force --verified-off") != NULL;
+	}
+	assert_int_equal(forces, 1);
+}
+
 static void test_fencing(void **state)
 {
 	struct fixture *f = *state;
@@ -526,6 +543,7 @@ int main(void)
 		WITH(test_macs), WITH(test_xen),
 		WITH(test_timings), WITH(test_outages), WITH(test_tokens_differ), WITH(test_pools_that_are_not_shared),
 		WITH(test_without_corosync), WITH(test_voters), WITH(test_fencing),
+		WITH(test_advice_for_two_without_fencing),
 		WITH(test_versions),	WITH(test_pool_and_host), WITH(test_names), WITH(test_memory), WITH(test_beginning), WITH(test_two_node_left_over),
 		WITH(test_two_hosts_with_pacemaker),
 	};

@@ -305,6 +305,11 @@ static void test_fence_asks(void **state)
 
 	static const struct canned_answer fence[] = { { "node.fence", 0, "{\"index\":5}", 0 },
 						      { 0 } };
+	static const struct canned_answer half[] = {
+		{ "node.confirm-off", 0, "!not-quorate this node cannot reach the majority", 0 },
+		{ 0 }
+	};
+	const struct canned_run alone = { .answers = half };
 	const struct canned_run no = { .typed = "yes\n", .in_tty = true };
 	const struct canned_run end = { .typed = "\n", .in_tty = true };
 	const struct canned_run yes = { .answers = fence, .typed = "n2\n", .in_tty = true };
@@ -320,6 +325,7 @@ static void test_fence_asks(void **state)
 	assert_int_equal(canned_run(&no, "node confirm-off n2", &all), 4);
 	assert_int_equal(canned_run(&yes_off, "node confirm-off n2", &all), 0);
 	assert_int_equal(canned_run(&nobody, "node confirm-off n2", &all), 2);
+	assert_int_equal(canned_run(&alone, "node confirm-off n2 --yes", &all), 5);
 	kit_golden("cli_fence_asks.txt", buf_cstr(&all));
 }
 

@@ -175,7 +175,12 @@ static int run_confirm_off(struct cli *cli)
 		return ret;
 	snprintf(done, sizeof(done), "confirmed that %s is off; its guests can restart elsewhere",
 		 cli->args[0]);
-	return cli_order(cli, METHOD_NODE_CONFIRM_OFF, node_params(cli), done);
+	ret = cli_order(cli, METHOD_NODE_CONFIRM_OFF, node_params(cli), done);
+	if (ret == reply_exit_code(REPLY_NOT_QUORATE) && !cli_flag(cli, OPT_JSON))
+		cli_error(cli, 0,
+			  "run this on a node of the majority; if none is left, as with two nodes, "
+			  "see `domus ledger force --help`");
+	return ret;
 }
 
 static int run_remove(struct cli *cli)
