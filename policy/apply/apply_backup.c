@@ -40,7 +40,9 @@ static int check_place(const struct model *m, struct guest *g, const struct comm
 	if (c->text[0] && c->text[0] != '/')
 		return err_set(ret_err, -EINVAL, "the place must be an absolute path");
 	if (!c->text[0] && !(g->backups && g->backups->place[0]))
-		return err_set(ret_err, -EINVAL, "name a folder for the backups of %s: --to /PATH",
+		return err_set(ret_err, -EINVAL,
+			       "name a repository for the backups of %s with --to; `domus "
+			       "repository create` makes one",
 			       g->name);
 	if (repository_check_writable(repository_at(m, c->text[0] ? c->text : g->backups->place),
 				      ret_err) < 0)

@@ -61,6 +61,7 @@ def test_a_restore_leaves_the_start_to_pacemaker(cluster, nas):
     make(cluster, "paced")
     cluster.ask("backup", "create", "paced", "--to", "nas")
     cluster.ask("guest", "manage", "paced", "pacemaker")
+    assert "disable its resource" in refusal(lambda: cluster.ask("backup", "restore", "paced")).text
     said = cluster.lab.nodes[0].exec("domus", "backup", "restore", "paced", "--force", "--yes").stdout
     assert "enable its resource in Pacemaker" in said and "domus guest start" not in said
 
@@ -216,7 +217,8 @@ def test_a_restore_takes_no_older_backup_unasked(cluster, nas):
         cluster.ask("backup", "create", "stale", "--to", "nas")
     newer, older = ids(cluster, "stale")
     damage(nas / "stale" / newer / "disk0.qcow2")
-    assert "damaged" in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
+    first = say(cluster, "backup", "restore", "stale")
+    assert first.returncode == 1 and "damaged" in first.stderr and f"to restore the older {older}" in first.stdout
     assert not [volume for volume in cluster.ask("volume", "list") if volume["name"].startswith("stale-")]
     assert older in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
     assert "DAMAGED" in say(cluster, "backup", "list", "stale").stdout

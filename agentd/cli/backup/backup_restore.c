@@ -58,6 +58,16 @@ static bool verifies_meanwhile(const struct restore *r)
 	       *cli_str(r->view.chosen, "repository");
 }
 
+/* @disk: NULL for all. */
+static int verify(struct restore *r, const char *disk)
+{
+	int ret = backup_check(r->cli, &r->view, disk);
+
+	if (ret == 1)
+		restore_name_older(r);
+	return ret;
+}
+
 static int import(struct restore *r, const struct restore_disk *d, made_volumes *made)
 {
 	const json_t *backup = r->view.chosen;
@@ -72,8 +82,7 @@ static int import(struct restore *r, const struct restore_disk *d, made_volumes 
 			   cli_bool(d->disk, "medium") ? "iso" : cli_str(d->disk, "format"),
 			   "repository", json_object_get(backup, "repository"));
 	ret = made_begin(r->cli, made, METHOD_BACKUP_IMPORT, place_beside(r, params));
-	if (ret == 0 && verifies_meanwhile(r) &&
-	    backup_check(r->cli, &r->view, cli_str(d->disk, "name")))
+	if (ret == 0 && verifies_meanwhile(r) && verify(r, cli_str(d->disk, "name")))
 		return 1; /* never EXIT_UNKNOWN, which would keep the volume */
 	return ret ?: made_await(r->cli, made);
 }
@@ -187,8 +196,7 @@ static int restore(struct restore *r)
 {
 	_cleanup_(reply_clear) struct reply swapped = { 0 }, volumes = { 0 };
 	made_volumes made = { 0 };
-	int ret = verifies_meanwhile(r) ? 0
-					: backup_check(r->cli, &r->view, r->cli->options[OPT_ONLY]);
+	int ret = verifies_meanwhile(r) ? 0 : verify(r, r->cli->options[OPT_ONLY]);
 
 	for (size_t i = 0; ret == 0 && i < r->disks.n; i++)
 		ret = import(r, &r->disks.v[i], &made);

@@ -27,13 +27,14 @@ static const char *id_of(const json_t *backup)
 	return cli_str(backup, "id");
 }
 
-static const json_t *newest_sound(const struct restore *r)
+static const json_t *newest_sound(const struct restore *r, const json_t *but)
 {
 	const json_t *backup, *newest = NULL;
 	size_t i;
 
 	json_array_foreach(r->view.list, i, backup)
-		if (!*cli_str(backup, "problem") && !cli_bool(backup, "namesake") &&
+		if (backup != but && !*cli_str(backup, "problem") &&
+		    !cli_bool(backup, "namesake") &&
 		    !strcmp(catalog_uuid(backup), catalog_uuid(r->view.chosen)) &&
 		    strcmp(id_of(backup), id_of(newest)) > 0)
 			newest = backup;
@@ -42,11 +43,19 @@ static const json_t *newest_sound(const struct restore *r)
 
 static int stop_at_newer(const struct restore *r, int code, const char *why)
 {
-	const json_t *sound = newest_sound(r);
+	const json_t *sound = newest_sound(r, NULL);
 
 	return cli_error(r->cli, code, "backup restore: %s; %s%s%s", why,
 			 sound ? "to restore the older " : "see `domus backup list`", id_of(sound),
 			 sound ? ", name that ID" : "");
+}
+
+void restore_name_older(const struct restore *r)
+{
+	const json_t *sound = newest_sound(r, r->view.chosen);
+
+	if (sound && !backup_id_given(r->cli) && !made_interrupted())
+		cli_say(r->cli, "to restore the older %s, name that ID", id_of(sound));
 }
 
 /* Without an ID the newest backup is meant, and nothing else. */
@@ -133,6 +142,11 @@ static int check_state(const struct restore *r)
 	const json_t *old = r->old.result;
 	const char *state = cli_str(old, "state");
 
+	if (!strcmp(cli_str(old, "manager"), "pacemaker") && !cli_flag(r->cli, OPT_FORCE))
+		return cli_error(r->cli, EXIT_REFUSED,
+				 "backup restore: Pacemaker manages %s; disable its resource, and "
+				 "add --force",
+				 r->name);
 	if (old && strcmp(state, "held") != 0 &&
 	    (strcmp(state, "stopped") != 0 || strcmp(cli_str(old, "desired"), "stopped") != 0))
 		return cli_error(
@@ -140,11 +154,6 @@ static int check_state(const struct restore *r)
 			"backup restore: %s is %s; stop it first, or restore beside it with "
 			"--as",
 			r->name, strcmp(state, "stopped") ? state : "about to start");
-	if (!strcmp(cli_str(old, "manager"), "pacemaker") && !cli_flag(r->cli, OPT_FORCE))
-		return cli_error(r->cli, EXIT_REFUSED,
-				 "backup restore: Pacemaker manages %s; disable its resource, and "
-				 "add --force",
-				 r->name);
 	return 0;
 }
 
