@@ -85,7 +85,7 @@ static bool explain_pair(struct ledger *l)
 	if (!other || l->term.open || !l->input.quorate || ledger_member(l, other->node) || l->pair.n_proven > 0)
 		return false;
 	if (pair_steady(l))
-		say(l, "%s has to be proven off first", other->name);
+		say(l, "%s has to be proven off first, by its fence device or with `domus ledger force`", other->name);
 	else
 		say(l, "1 of 2 votes here, and this agent has voted in no term since its start: waiting for %s",
 		    other->name);

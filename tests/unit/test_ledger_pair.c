@@ -65,7 +65,7 @@ static void test_no_half_opens_without_a_proof(void **state)
 	assert_false(world_status(w, 1).open || world_status(w, 2).open);
 	assert_true(is_half(w, 1) && is_half(w, 2));
 	assert_false(half_of(w, 1).on_ring);
-	assert_string_equal(world_status(w, 1).why_not_open, "n2 has to be proven off first");
+	assert_string_equal(world_status(w, 1).why_not_open, "n2 has to be proven off first, by its fence device or with `domus ledger force`");
 	world_gate(w, world_node(w, 1)->ring, false);
 	world_settle(w);
 	assert_false(is_half(w, 1));
