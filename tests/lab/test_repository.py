@@ -218,7 +218,7 @@ def test_a_restore_takes_no_older_backup_unasked(cluster, nas):
     newer, older = ids(cluster, "stale")
     damage(nas / "stale" / newer / "disk0.qcow2")
     first = say(cluster, "backup", "restore", "stale")
-    assert first.returncode == 1 and "damaged" in first.stderr and f"to restore the older {older}" in first.stdout
+    assert first.returncode == 1 and "damaged" in first.stderr and "`domus backup list stale`" in first.stdout
     assert not [volume for volume in cluster.ask("volume", "list") if volume["name"].startswith("stale-")]
     assert older in refusal(lambda: cluster.ask("backup", "restore", "stale")).text
     assert "DAMAGED" in say(cluster, "backup", "list", "stale").stdout

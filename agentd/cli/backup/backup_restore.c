@@ -58,13 +58,14 @@ static bool verifies_meanwhile(const struct restore *r)
 	       *cli_str(r->view.chosen, "repository");
 }
 
-/* @disk: NULL for all. */
+/* @disk: NULL for all. The damage may lie in an older backup on which this one builds. */
 static int verify(struct restore *r, const char *disk)
 {
 	int ret = backup_check(r->cli, &r->view, disk);
 
-	if (ret == 1)
-		restore_name_older(r);
+	if (ret == 1 && !made_interrupted())
+		cli_say(r->cli, "`domus backup list %s` shows which backups are damaged",
+			r->cli->args[0]);
 	return ret;
 }
 

@@ -39,8 +39,6 @@ static inline bool restore_replaces(const struct restore_disk *d)
 int restore_plan(struct restore *r);
 /* restore_volumes.c: chooses the names for one disk, and points its @drive, which may be NULL, at it. */
 int restore_plan_disk(struct restore *r, const json_t *disk, json_t *drive);
-/* After the newest backup has failed its verification: names the one before it, if any. */
-void restore_name_older(const struct restore *r);
 /* Adds a line to the plan. */
 void restore_note(struct restore *r, const char *fmt, ...) __attribute__((format(printf, 2, 3)));
 /* restore_joined.c: below level 9, copies a disk by way of a temporary file, and adds it to @made. */

@@ -27,14 +27,13 @@ static const char *id_of(const json_t *backup)
 	return cli_str(backup, "id");
 }
 
-static const json_t *newest_sound(const struct restore *r, const json_t *but)
+static const json_t *newest_sound(const struct restore *r)
 {
 	const json_t *backup, *newest = NULL;
 	size_t i;
 
 	json_array_foreach(r->view.list, i, backup)
-		if (backup != but && !*cli_str(backup, "problem") &&
-		    !cli_bool(backup, "namesake") &&
+		if (!*cli_str(backup, "problem") && !cli_bool(backup, "namesake") &&
 		    !strcmp(catalog_uuid(backup), catalog_uuid(r->view.chosen)) &&
 		    strcmp(id_of(backup), id_of(newest)) > 0)
 			newest = backup;
@@ -43,19 +42,11 @@ static const json_t *newest_sound(const struct restore *r, const json_t *but)
 
 static int stop_at_newer(const struct restore *r, int code, const char *why)
 {
-	const json_t *sound = newest_sound(r, NULL);
+	const json_t *sound = newest_sound(r);
 
 	return cli_error(r->cli, code, "backup restore: %s; %s%s%s", why,
 			 sound ? "to restore the older " : "see `domus backup list`", id_of(sound),
 			 sound ? ", name that ID" : "");
-}
-
-void restore_name_older(const struct restore *r)
-{
-	const json_t *sound = newest_sound(r, r->view.chosen);
-
-	if (sound && !backup_id_given(r->cli) && !made_interrupted())
-		cli_say(r->cli, "to restore the older %s, name that ID", id_of(sound));
 }
 
 /* Without an ID the newest backup is meant, and nothing else. */
