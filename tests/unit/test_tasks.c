@@ -297,9 +297,7 @@ static void test_a_restore_refuses_starts_and_renames(void **state)
 
 	(void)state;
 	APPLY(a, .kind = CMD_GUEST_DEFINE, .guest = with("web", "old"));
-	APPLY(a, .kind = CMD_TASK_SUBMIT, PERSON, .detail = "restore", .node = 1,
-	      .incarnation = arena_life(a, 1));
-	task = a->m->index;
+	task = submit_as(a, 1, "restore");
 	APPLY(a, .kind = CMD_TASK_CLAIM, .by_task = task, .detail = "guest", .name = "web");
 	assert_int_equal(
 		TRY(a, .kind = CMD_GUEST_WANT, PERSON, .name = "web", .desired = DESIRED_RUNNING),
