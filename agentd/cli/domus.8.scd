@@ -378,7 +378,7 @@ Rules control placement and recovery. *domus-rules*(5) describes the language.
 *node confirm-off* _NODE_ [*--yes*]
 	Confirm that a lost node is powered off, so that its guests are started elsewhere.
 	If the node is not off, guests run twice and their disks are destroyed. Check the power supply, not the network.
-	It needs a majority. Without one, as in a cluster of two, use *ledger force*.
+	Run it on a node of the majority. If no majority is left, as in a cluster of two, see *ledger force*.
 
 *node set* _NODE_ _NAME_=_VALUE_..., *guest fact* _GUEST_ _NAME_=_VALUE_...
 	Set facts (tags) by which rules select nodes and guests, such as _rack=r1_, _ssd=true_ or _disks=[ssd, 10g]_; _NAME_= removes one.
