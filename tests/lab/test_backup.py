@@ -15,6 +15,7 @@ from labkit import wait_for
 def test_a_life_of_backups(cluster: Cluster) -> None:
     guest = Kept(cluster, "kept", guest_agent=True)
     cluster.ask("policy", "apply", "-", stdin="prefer kept on node n1 weight 1\nprefer other on node n2 weight 1\n")
+    assert "`domus repository create`" in str(refusal(lambda: cluster.ask("backup", "create", "kept")))
     assert guest.again() == [False]
     first, oldest = guest.backup("show"), guest.stored()
     assert first["frozen"] and "kept" in first["rules"] and "other" not in first["rules"]

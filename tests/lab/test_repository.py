@@ -60,8 +60,11 @@ def test_a_backup_of_a_stopped_guest_outlasts_its_agent(cluster, nas):
 def test_a_restore_leaves_the_start_to_pacemaker(cluster, nas):
     make(cluster, "paced")
     cluster.ask("backup", "create", "paced", "--to", "nas")
+    cluster.ask("guest", "start", "paced")
     cluster.ask("guest", "manage", "paced", "pacemaker")
     assert "disable its resource" in refusal(lambda: cluster.ask("backup", "restore", "paced")).text
+    assert "stop it first" in refusal(lambda: cluster.ask("backup", "restore", "paced", "--force")).text
+    cluster.ask("guest", "stop", "paced", "--now", "--force")
     said = cluster.lab.nodes[0].exec("domus", "backup", "restore", "paced", "--force", "--yes").stdout
     assert "enable its resource in Pacemaker" in said and "domus guest start" not in said
 
@@ -209,6 +212,20 @@ def test_a_restore_gives_the_same_guest_back(cluster, nas):
     assert (back["spec"], back["facts"], back["backups"]["keep_last"]) == (before["spec"], before["facts"], 3)
     cluster.ask("backup", "restore", "same", "--as", "beside")
     assert cluster.guest("beside")["uuid"] != before["uuid"] and not cluster.guest("beside").get("backups", {}).get("due_us")
+
+
+def test_a_restore_recommends_no_damaged_base(cluster, nas):
+    make(cluster, "based")
+    for _ in range(2):
+        cluster.ask("backup", "create", "based", "--to", "nas")
+    _, base = ids(cluster, "based")
+    damage(nas / "based" / base / "disk0.qcow2")
+    first, second = (say(cluster, "backup", "restore", "based") for _ in range(2))
+    assert first.returncode == 1 and "`domus backup list based`" in first.stdout
+    assert second.returncode and "to restore the older" not in first.stdout + first.stderr + second.stderr
+    assert say(cluster, "backup", "list", "based").stdout.count("DAMAGED") == 2
+    assert Disks(cluster).read("based") == "based 1"
+    shutil.rmtree(nas / "based")
 
 
 def test_a_restore_takes_no_older_backup_unasked(cluster, nas):

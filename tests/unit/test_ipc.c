@@ -730,7 +730,7 @@ static void test_agent_ends(void **state)
 	}
 	assert_int_equal(c.ops->exchange(c.ctx, WAIT_LONG, strlen(WAIT_LONG), 20000, &text, &err),
 			 -ENOTCONN);
-	assert_has(err.text, "exited before it answered");
+	assert_has(err.text, "exited before it answered; an order may stand");
 	buf_free(&text);
 	waitpid(killer, &status, 0);
 	client_close(&c);

@@ -265,7 +265,11 @@ static struct sentence result_after(const char *kind, enum command_kind step, bo
 	struct command end = { .kind = CMD_TASK_END, .node = 1 };
 	struct notice result;
 
-	APPLY(a, .kind = CMD_GUEST_DEFINE, .guest = with("web", "old"));
+	if (step == CMD_TEMPLATE_DELETE)
+		APPLY(a, .kind = CMD_TEMPLATE_ADD, .name = "web", .size = 1,
+		      .guest = with("web", "old"));
+	else
+		APPLY(a, .kind = CMD_GUEST_DEFINE, .guest = with("web", "old"));
 	end.operation = submit_as(a, 1, kind);
 	APPLY(a, .kind = step, .by_task = end.operation, .detail = "guest", .name = "web");
 	if (is_cancelled)
@@ -284,6 +288,8 @@ static void test_an_interrupted_task_tells_what_stays(void **state)
 	assert_string_equal(result_after("delete", CMD_TASK_CLAIM, false).text,
 			    "its process was killed by signal 9");
 	assert_string_equal(result_after("delete", CMD_GUEST_UNDEFINE, true).text,
+			    "the deletion had already begun, and the cluster completes it");
+	assert_string_equal(result_after("template-delete", CMD_TEMPLATE_DELETE, true).text,
 			    "the deletion had already begun, and the cluster completes it");
 	assert_string_equal(result_after("clone", CMD_GUEST_UNDEFINE, true).text, "");
 	assert_string_equal(result_after("apply", CMD_TASK_KEEP, false).text,
