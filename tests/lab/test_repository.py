@@ -222,7 +222,8 @@ def test_a_restore_recommends_no_damaged_base(cluster, nas):
     damage(nas / "based" / base / "disk0.qcow2")
     first, second = (say(cluster, "backup", "restore", "based") for _ in range(2))
     assert first.returncode == 1 and "`domus backup list based`" in first.stdout
-    assert second.returncode and "to restore the older" not in first.stdout + first.stderr + second.stderr
+    assert second.returncode == 1 and "is damaged" in second.stderr and "see `domus backup list`" in second.stderr
+    assert "to restore the older" not in first.stdout + first.stderr + second.stdout + second.stderr
     assert say(cluster, "backup", "list", "based").stdout.count("DAMAGED") == 2
     assert Disks(cluster).read("based") == "based 1"
     shutil.rmtree(nas / "based")
