@@ -61,6 +61,9 @@ if [ ! -e /root/beacon.raw ]; then
 	[ -z "$(ls /{NETWORKD})" ] || systemctl -q enable systemd-networkd
 fi
 """
+# When a bridge gains its first guest or loses its last, Debian 12's kernel rewrites the NIC's address filter once for each
+# VLAN and waits each time. On one emulated CPU that can outlast the ring's timeout, so its NICs have no filter.
+NIC_OPTIONS = {"bookworm": ",ctrl_rx=off,ctrl_rx_extra=off", "trixie": ""}
 ENVIRONMENT = "export HOME=/root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin:/sbin:/bin; cd; "
 
 
@@ -72,6 +75,7 @@ class Host(Machine):
     def command_line(self) -> list[str]:
         line = [word.replace("watchdog=reset", "watchdog=poweroff") for word in super().command_line() if word != "-no-reboot"]
         line[line.index("-append") + 1] = f"{HOST_ARGUMENTS} vmlab={self.name}"
+        line = [word + self.lab.nic_options if word.startswith("virtio-net-pci,") else word for word in line]
         return [*self.lab.switch.enter(), *line]
 
     def start(self, script: str) -> int:
@@ -117,6 +121,7 @@ class Site(VmLab):
     def __init__(self, build: Path, suite: str, repositories: dict[str, Path], vlan: bool = False) -> None:
         super().__init__(build, suite, lun_mib=(), memory_mib=768, cpu=HARDWARE_CPU,
                          image=hostimage.get(build, suite, list(repositories.values())))
+        self.nic_options = NIC_OPTIONS[suite]
         files, self.programs = self.folder / "files", self.folder / "files.ext4"
         for name, place in repositories.items():
             shutil.copytree(place, files / name)

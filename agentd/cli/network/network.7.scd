@@ -50,6 +50,8 @@ bridge vlan add dev br0 vid 7 self    # for an interface br0.7
 ip link set br0 type bridge vlan_filtering 1
 ```
 
+When the bridge gains its first guest or loses its last, Linux rewrites the NIC's address filter once for each VLAN of the port. A host with one slow CPU can then miss the ring's timeout, which fails the migration in progress. A shorter list of VLANs avoids that.
+
 # ADDRESS FILTERS
 
 ```
