@@ -75,6 +75,40 @@ void guest_keep_sum(struct guest *g, uint32_t sum)
 	vec_push(&g->sums, sum);
 }
 
+/* The volume of @disk, if it is writable and @other does not have it. */
+static const struct volume *unless_in(const struct model *m, const struct guest_volume *disk,
+				      const struct guest *other)
+{
+	if (disk->readonly || guest_has_volume(other, disk->pool, disk->name))
+		return NULL;
+	return model_volume(m, disk->pool, disk->name);
+}
+
+/* After a restore into another pool, a resource's file still names the disk from before it.
+ * Volumes have no age before level 9, so agents of all levels agree on this. */
+static int check_no_older_disk(const struct model *m, const struct guest *g,
+			       const struct guest *wanted, struct err *ret_err)
+{
+	const struct guest_volume *has, *gets;
+
+	vec_each(has, &g->volumes) {
+		const struct volume *dropped = unless_in(m, has, wanted);
+
+		vec_each(gets, &wanted->volumes) {
+			const struct volume *added = unless_in(m, gets, g);
+
+			if (dropped && added && added->created < dropped->created)
+				return err_set(
+					ret_err, -EBUSY,
+					"the file would swap %s/%s for the older %s/%s; fix it, "
+					"or run `domus guest disk remove %s %s/%s --force` first",
+					has->pool, has->name, gets->pool, gets->name, g->name,
+					has->pool, has->name);
+		}
+	}
+	return 0;
+}
+
 int apply_resource_define(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = model_guest(m, c->name);
@@ -89,6 +123,8 @@ int apply_resource_define(struct model *m, const struct command *c, struct err *
 			guest_note(m, g, apply_wanted(m, c, NOTICE(GUEST_DEFINITION_KEPT)));
 		return 0;
 	}
+	if (g && c->guest && check_no_older_disk(m, g, c->guest, ret_err) < 0)
+		return -EBUSY;
 	rc = apply_guest_define(m, c, ret_err);
 	if (rc == 0)
 		model_guest(m, c->guest->name)->manager = MANAGER_PACEMAKER;

@@ -69,6 +69,36 @@ def test_a_restore_leaves_the_start_to_pacemaker(cluster, nas):
     assert "enable its resource in Pacemaker" in said and "domus guest start" not in said
 
 
+@pytest.mark.parametrize("name, is_deleted", [("edited", False), ("revived", True)])
+def test_a_stale_file_of_a_resource_undoes_no_restore(cluster, nas, name, is_deleted):
+    pool = f"for-{name}"
+
+    def define(*volumes, **wishes):
+        cluster.ask("resource", "define", name, "-", stdin=bare_guest(name, *volumes, **wishes))
+
+    def disks():
+        return [f"{disk['pool']}/{disk['volume']}" for disk in cluster.guest(name)["spec"]["disks"]]
+
+    (cluster.lab.folder / "srv" / pool).mkdir()
+    cluster.ask("pool", "create", pool, f"/srv/{pool}")
+    cluster.ask("volume", "create", name, "1M")
+    define(name)
+    cluster.ask("backup", "create", name, "--to", "nas")
+    if is_deleted:
+        cluster.ask("guest", "delete", name, "--force")
+    cluster.ask("backup", "restore", name, "--force", "--yes", "--pool", pool)
+    cluster.ask("guest", "manage", name, "pacemaker")
+    refused = refusal(lambda: define(name, memory_mib=32 if is_deleted else 64))
+    assert f"would swap {pool}/{name} for the older default/{name}" in refused.text
+    assert disks() == [f"{pool}/{name}"]
+
+    define(f"{pool}/{name}", memory_mib=64)
+    assert cluster.guest(name)["spec"]["memory_mib"] == 64
+    cluster.ask(*refused.text.split("`")[1].split()[1:])
+    define(name, memory_mib=96)
+    assert disks() == [f"default/{name}"]
+
+
 def test_an_id_finds_a_backup_under_a_forgotten_name(cluster, nas):
     make(cluster, "maiden")
     cluster.ask("backup", "create", "maiden", "--to", "nas")
