@@ -15,6 +15,7 @@ from typing import Callable, Iterator
 import pytest
 
 from clusterkit import REFUSED, Cluster, refusal
+from datakit import bare_guest
 from labkit import Lab, Node, wait_for
 from pcmkkit import AGENTS, write_config
 
@@ -323,6 +324,15 @@ def test_an_old_copy_is_ignored(cluster: Cluster, nodes: list[Node]) -> None:
         act(nodes[0], "start", config=config, resource="copy")
         assert cluster.guest("copy")["memory_mib"] == expected
         act(nodes[0], "stop", config=config, resource="copy", force_stop=1)
+
+
+def test_a_start_swaps_no_disk_for_an_older_one(cluster: Cluster, nodes: list[Node]) -> None:
+    config = write_config(cluster, "swapped")
+    cluster.ask("volume", "create", "newer", "1M")
+    cluster.ask("resource", "define", "swapped", "-", stdin=bare_guest("swapped", "newer"))
+    act(nodes[0], "start", GENERIC, "for the older default/swapped", config=config, resource="swapped")
+    act(nodes[0], "stop", config=config, resource="swapped")
+    assert [disk["volume"] for disk in cluster.guest("swapped")["spec"]["disks"]] == ["newer"]
 
 
 def test_depth_10(cluster: Cluster, nodes: list[Node]) -> None:

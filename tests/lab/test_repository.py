@@ -67,6 +67,7 @@ def test_a_restore_leaves_the_start_to_pacemaker(cluster, nas):
     cluster.ask("guest", "stop", "paced", "--now", "--force")
     said = cluster.lab.nodes[0].exec("domus", "backup", "restore", "paced", "--force", "--yes").stdout
     assert "enable its resource in Pacemaker" in said and "domus guest start" not in said
+    assert "correct the disks" not in said and "is unchanged" not in said
 
 
 @pytest.mark.parametrize("name, is_deleted", [("edited", False), ("revived", True)])
@@ -86,7 +87,8 @@ def test_a_stale_file_of_a_resource_undoes_no_restore(cluster, nas, name, is_del
     cluster.ask("backup", "create", name, "--to", "nas")
     if is_deleted:
         cluster.ask("guest", "delete", name, "--force")
-    cluster.ask("backup", "restore", name, "--force", "--yes", "--pool", pool)
+    said = cluster.lab.nodes[0].exec("domus", "backup", "restore", name, "--force", "--yes", "--pool", pool).stdout
+    assert is_deleted or "correct the disks in its file" in said
     cluster.ask("guest", "manage", name, "pacemaker")
     refused = refusal(lambda: define(name, memory_mib=32 if is_deleted else 64))
     assert f"would swap {pool}/{name} for the older default/{name}" in refused.text
@@ -252,6 +254,7 @@ def test_a_restore_recommends_no_damaged_base(cluster, nas):
     damage(nas / "based" / base / "disk0.qcow2")
     first, second = (say(cluster, "backup", "restore", "based") for _ in range(2))
     assert first.returncode == 1 and "`domus backup list based`" in first.stdout
+    assert "based is unchanged" in first.stdout
     assert second.returncode == 1 and "is damaged" in second.stderr and "see `domus backup list`" in second.stderr
     assert "to restore the older" not in first.stdout + first.stderr + second.stdout + second.stderr
     assert say(cluster, "backup", "list", "based").stdout.count("DAMAGED") == 2

@@ -132,15 +132,12 @@ static int await_idle(struct restore *r, uint64_t since, struct reply *ret)
 
 static int swap(struct restore *r, struct reply *ret)
 {
-	_cleanup_(reply_clear) struct reply volumes = { 0 };
-
 	if (r->before_swaps)
 		return cli_call(r->cli, METHOD_GUEST_DEFINE,
 				cli_forced(r->cli, json_pack("{s:O}", "spec",
 							     json_object_get(r->request, "spec"))),
 				ret);
-	return await_idle(r, 0, &volumes)
-		       ?: cli_call(r->cli, METHOD_GUEST_RESTORE, json_incref(r->request), ret);
+	return cli_call(r->cli, METHOD_GUEST_RESTORE, json_incref(r->request), ret);
 }
 
 /* @volumes: all of the cluster after the restore; NULL: it is only planned. */
@@ -186,21 +183,37 @@ static void print_result(const struct restore *r, const json_t *volumes)
 			"it has expired; run `domus guest expire %s never` before you start it",
 			r->name);
 	else if (r->request && !strcmp(cli_str(r->old.result, "manager"), "pacemaker"))
-		cli_say(r->cli, "to start the guest, enable its resource in Pacemaker");
+		cli_say(r->cli, "to start the guest, %senable its resource in Pacemaker",
+			cli_flag(r->cli, OPT_POOL)
+				? "correct the disks in its file on each host, and "
+				: "");
 	else if (r->request)
 		cli_say(r->cli, "start the guest with `domus guest start %s`", r->name);
 	if (r->request && !r->old.result)
 		backup_print_rules(r->cli, r->view.chosen);
 }
 
+/* All that comes before the swap. */
+static int prepare(struct restore *r, made_volumes *made)
+{
+	_cleanup_(reply_clear) struct reply volumes = { 0 };
+	int ret = verifies_meanwhile(r) ? 0 : verify(r, r->cli->options[OPT_ONLY]);
+
+	for (size_t i = 0; ret == 0 && i < r->disks.n; i++)
+		ret = import(r, &r->disks.v[i], made);
+	if (ret == 0 && r->request && !r->before_swaps)
+		ret = await_idle(r, 0, &volumes);
+	return ret;
+}
+
 static int restore(struct restore *r)
 {
 	_cleanup_(reply_clear) struct reply swapped = { 0 }, volumes = { 0 };
 	made_volumes made = { 0 };
-	int ret = verifies_meanwhile(r) ? 0 : verify(r, r->cli->options[OPT_ONLY]);
+	int ret = prepare(r, &made);
 
-	for (size_t i = 0; ret == 0 && i < r->disks.n; i++)
-		ret = import(r, &r->disks.v[i], &made);
+	if (ret && r->request && r->old.result)
+		cli_say(r->cli, "%s is unchanged", r->name);
 	if (ret == 0 && r->request)
 		ret = swap(r, &swapped);
 	ret = made_end(r->cli, &made, ret) ?: await_idle(r, swapped.index ?: 1, &volumes);
