@@ -9,7 +9,7 @@ export NODE_MODULES := $(abspath $(BUILD))/npm/node_modules
 NPM_TOOLS := $(BUILD)/npm/node_modules/.package-lock.json
 $(NPM_TOOLS): tests/console/package.json tests/console/package-lock.json
 	@install -D -m 0644 -t $(BUILD)/npm $^
-	@npm ci --silent --ignore-scripts --no-audit --prefix $(BUILD)/npm
+	@npm ci --loglevel error --engine-strict --ignore-scripts --no-audit --prefix $(BUILD)/npm >/dev/null
 
 $(B)/made/openapi.d.ts: $(B)/made/openapi.json $(NPM_TOOLS)
 	@$(NODE_MODULES)/.bin/openapi-typescript $< --empty-objects-unknown -o $@ >/dev/null
@@ -17,7 +17,8 @@ $(B)/made/openapi.d.ts: $(B)/made/openapi.json $(NPM_TOOLS)
 PRETTIER := $(NODE_MODULES)/.bin/prettier --log-level warn --print-width 160 'agentd/webd/console/**/*.{ts,tsx}' 'tests/console/*.js'
 lint: lint-console
 lint-console: $(B)/made/openapi.d.ts
-	@$(NODE_MODULES)/.bin/tsc --strict -p tests/lint/tsconfig.json --baseUrl $(BUILD)
+	@echo '{ "extends": "$(CURDIR)/tests/lint/tsconfig.json" }' >$(BUILD)/console-types.json
+	@$(NODE_MODULES)/typescript7/bin/tsc --strict -p $(BUILD)/console-types.json
 	@NODE_PATH=$(NODE_MODULES) $(NODE_MODULES)/.bin/eslint --max-warnings 0 -c tests/lint/eslint.config.cjs agentd/webd/console tests/console
 	@$(PRETTIER) --check
 

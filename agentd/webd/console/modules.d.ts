@@ -30,3 +30,6 @@ declare module "xterm" {
     dispose(): void;
   }
 }
+
+declare module "*.css";
+declare module "xterm-style";

@@ -57,7 +57,7 @@ async function sendPiece(transfer: Transfer, at: number, signal: AbortSignal): P
 }
 
 async function sendRest(transfer: Transfer, signal: AbortSignal, progress: (bytes: number) => void): Promise<void> {
-  for (let at = await received(transfer); at < transfer.file.size; ) {
+  for (let at = await received(transfer); at < transfer.file.size;) {
     at = await sendPiece(transfer, at, signal);
     progress(at);
   }

@@ -31,7 +31,7 @@ export function TaskLog({ task }: { task: Task }): JSX.Element {
   useEffect(() => {
     let isWanted = true;
     async function follow(): Promise<void> {
-      for (let at = 0, text = ""; isWanted; ) {
+      for (let at = 0, text = ""; isWanted;) {
         const part = await send(request("task_log", { id, at })).catch(asProblem);
         if ("next" in part) [at, text] = [part.next, text + part.text];
         if (isWanted) setLog({ text, failure: "next" in part ? "" : part.message });
