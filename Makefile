@@ -52,12 +52,18 @@ WARNINGS := -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wvl
 WARNINGS += -Wno-error=deprecated-declarations
 ifdef SAN
 SANITIZE := -fsanitize=address,undefined -fno-sanitize-recover=all -fno-omit-frame-pointer
-# As a shared library, gcc's UBSan ignores log_path, and ASan refuses the lab's LD_PRELOAD.
-$(B)/bin/%: LDFLAGS += -static-libasan -static-libubsan
+# As a shared library, gcc's UBSan ignores log_path, ASan refuses the lab's LD_PRELOAD, and the loader may find another GCC's.
+$(B)/bin/% $(B)/unit/%: LDFLAGS += -static-libasan -static-libubsan
 export ASAN_OPTIONS ?= detect_stack_use_after_return=1
 export UBSAN_OPTIONS ?= print_stacktrace=1
 endif
-STRICT_CFLAGS := -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -fstack-protector-strong -pthread $(SANITIZE)
+LANGUAGE := -std=gnu23 -D_GNU_SOURCE
+# An initializer has to zero all that it does not name. Without this flag, GCC clears only the first member of a union.
+# clang, which builds the fuzzer, clears all of it and has no such flag.
+ZERO_INIT := $(if $(findstring clang,$(CC)),,-fzero-init-padding-bits=all)
+BASE_CFLAGS := $(LANGUAGE) $(ZERO_INIT) $(WARNINGS)
+STRICT_CFLAGS := $(BASE_CFLAGS) -fstack-protector-strong -pthread $(SANITIZE)
+COMPILER := $(B)/stamp/compiler
 Q := $(if $(V),,@)
 
 # All processors, unless -j says otherwise.
@@ -140,6 +146,13 @@ $(B)/include/unit: private LINKS := $(ROOMS)
 
 all: $(PROGRAMS:%=$(B)/bin/%)
 
+# Refuses an old compiler. The file holds the version, so that a new compiler rebuilds every object.
+$(COMPILER): FORCE
+	@mkdir -p $(@D)
+	@version=$$(printf '#if __GNUC__ >= 16 || __clang_major__ >= 22\n__VERSION__\n#endif\n' | $(CC) -E -P -x c - | grep .) || \
+		{ echo "Domus needs GCC 16 or later, and $(CC) is not; name one with CC=PROGRAM" >&2; exit 1; }; \
+		echo "$$version" | cmp -s - $@ || echo "$$version" >$@
+
 # A dependency file names its object by $(B), since BUILD may be relative in one run and absolute in the next.
 define compile
 	@mkdir -p $(@D)
@@ -147,9 +160,9 @@ define compile
 	$(Q)$(CC) $(STRICT_CFLAGS) $(CPPFLAGS) $(CFLAGS) $($(OWNER).cflags) $(MADE_CFLAGS) -I$(B)/include/$(OWNER) -I$(B)/made \
 		$(call pkg_cflags,$(sort $(PKGS))) -MMD -MP -MT '$$(B)/$(@:$(B)/%=%)' -c -o $@ $<
 endef
-$(B)/obj/%.o: %.c
+$(B)/obj/%.o: %.c $(COMPILER)
 	$(compile)
-$(B)/obj/%.o: $(B)/made/%.c
+$(B)/obj/%.o: $(B)/made/%.c $(COMPILER)
 	$(compile)
 
 # make knows rules of its own for these, which would write beside the sources.
@@ -227,10 +240,10 @@ ANALYZER_LIMIT = $(if $(filter-out 0,$(FULL)),,-Xclang -analyzer-config -Xclang 
 lint: $(foreach r,$(ROOMS),$(B)/lib/$r.a) $(B)/include/unit
 	@$(PYTHON) tests/lint/layout.py
 	@$(PYTHON) -m pytest -q -p no:cacheprovider tests/lint/test_linters.py
-	@$(PYTHON) tests/lint/linters.py -std=gnu11 -D_GNU_SOURCE -I$(B)/include/unit -I$(B)/made \
+	@$(PYTHON) tests/lint/linters.py $(LANGUAGE) -I$(B)/include/unit -I$(B)/made --embed-dir=$(B)/made \
 		$(ANALYZER_LIMIT) $(call pkg_cflags,$(call pkgs_of,$(ROOMS)))
-	@$(PYTHON) tests/lint/ledger_owners.py --self-test $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
-	@$(PYTHON) tests/lint/ledger_owners.py --check $(CC) -D_GNU_SOURCE -I$(B)/include/cluster
+	@$(PYTHON) tests/lint/ledger_owners.py --self-test $(CC) $(LANGUAGE) -I$(B)/include/cluster
+	@$(PYTHON) tests/lint/ledger_owners.py --check $(CC) $(LANGUAGE) -I$(B)/include/cluster
 	@codespell --ignore-words tests/lint/spelling.txt README.md agentd/HACKING.md $(MANUALS) $(shell find docs -name '*.md')
 	@$(PYTHON) tests/lint/lint.py --self-test
 	@$(PYTHON) tests/lint/lint.py --objects $(B)/obj \

@@ -17,7 +17,6 @@
 #include "hypervisor/host_pci.h"
 #include "hypervisor/mirror.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* One guest process on this node. Owned by the driver; valid until its DOMAIN_GONE event returns. */

@@ -3,8 +3,6 @@
 #ifndef DOMUS_HYPERVISOR_FIRMWARE_H
 #define DOMUS_HYPERVISOR_FIRMWARE_H
 
-#include <stdbool.h>
-
 #define QEMU_OVMF          "/usr/share/OVMF/"
 #define FIRMWARE_SITE_VARS "secure-boot-vars.fd" /* in @site_dir; replaces the package's template */
 

@@ -4,7 +4,6 @@
 #ifndef DOMUS_HYPERVISOR_GUEST_INFO_H
 #define DOMUS_HYPERVISOR_GUEST_INFO_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -63,6 +63,7 @@ static struct text target_of(int dir, const char *link)
 	struct text target;
 	ssize_t n = readlinkat(dir, link, target.text, sizeof(target.text) - 1);
 
+	/* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): readlinkat keeps to the size */
 	target.text[n > 0 ? n : 0] = '\0';
 	return target;
 }

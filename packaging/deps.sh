@@ -11,6 +11,8 @@
 # With clients: the programs that test the HTTPS API and the examples of jobs.
 # With web, office: what make case-web and make case-office need beyond the rest.
 #
+# Debian has neither GCC 16 nor Node.js 26, so this installs neither. Its own gcc builds the released versions for the tests.
+#
 # While packages are installed no daemon may start (corosync's would, on the host itself):
 # policy-rc.d says so to invoke-rc.d, and is put back as it was, whatever happens.
 set -eu
@@ -19,9 +21,7 @@ build="gcc libc6-dev make pkg-config python3 libglib2.0-dev libqb-dev libcpg-dev
 	libvotequorum-dev libcmap-dev libcfg-dev libcorosync-common-dev libexpat1-dev libsqlite3-dev
 	libarchive-dev libjansson-dev libssl-dev libxml2-dev libdevmapper-dev libiscsi-dev pacemaker-dev libxen-dev bison flex scdoc
 	libmicrohttpd-dev libwslay-dev libzstd-dev libpam0g-dev liboath-dev libcurl4-openssl-dev esbuild node-react node-react-dom node-xterm novnc"
-tests="libcmocka-dev clang-format clang-tidy flake8 mypy codespell shellcheck binutils openssl openssh-client openssh-server zsh chromium"
-# A Node.js from elsewhere has its own npm, and conflicts with Debian's.
-command -v npm >/dev/null || tests="$tests npm"
+tests="libcmocka-dev clang-format-22 clang-tidy-22 flake8 mypy codespell shellcheck binutils openssl openssh-client openssh-server zsh chromium"
 lab="corosync python3-pytest python3-pytest-xdist python3-hypothesis nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
 	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt
 	ovmf swtpm busybox-static systemd python3-jsonschema python3-websocket"
@@ -30,7 +30,7 @@ installing="libosinfo-1.0-dev osinfo-db libcrypt-dev xorriso mtools grub-common 
 validating="python3-yaml python3-jinja2 python3-jsonpatch python3-configobj python3-netifaces python3-requests virtinst"
 all="$build $tests $lab $installing $validating"
 model="gcc libc6-dev make python3 spin"
-fuzz="clang libclang-rt-dev"
+fuzz="clang-22 libclang-rt-22-dev"
 vm="mmdebstrap e2fsprogs tgt qemu-block-extra"
 mapping="user-mode-linux lvm2 kmod"
 # Each release of Debian has only its own installer.

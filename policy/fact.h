@@ -8,7 +8,6 @@
 #include "base/table.h"
 #include "base/vec.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define FACT_NAME_MAX	32	/* with the terminating zero; letters, digits, '_' and '-', begun by a letter */

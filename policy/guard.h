@@ -6,9 +6,9 @@
 #include "base/err.h"
 #include "policy/text.h"
 
-#define GUARD_SLACK_MS 700  /* of the TTL: one tick, and 500 ms */
-#define GUARD_ALONE_S  1800 /* a node runs its guests so long after the majority has left in order */
-#define GUARD_UPDATE_S 120  /* by which a lease is longer while the node's programs are replaced */
+#define GUARD_SLACK_MS 700 /* of the TTL: one tick, and 500 ms */
+#define GUARD_ALONE_S 1800 /* a node runs its guests so long after the majority has left in order */
+#define GUARD_UPDATE_S 120 /* by which a lease is longer while the node's programs are replaced */
 
 uint32_t guard_ttl_ms(const struct guard_terms *t);
 /* Why no node of the cluster is to be guarded now, as a static sentence; NULL: all are. */

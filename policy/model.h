@@ -28,7 +28,6 @@
 #include "policy/model/model_user.h"
 #include "policy/model/model_web.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define MODEL_EVENTS_MAX 10000	/* the newest are kept */

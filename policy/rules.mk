@@ -11,6 +11,8 @@ policy.units += device away expiry sites misses ha_company ha_limits ha_room ha_
 # They include what bison writes of the tokens.
 $(addprefix $(B)/obj/policy/lang/,grammar.o scanner.o scan.o expect.o): $(B)/made/policy/lang/grammar.h
 $(addprefix $(B)/obj/policy/lang/,grammar.o scanner.o scan.o expect.o): private MADE_CFLAGS := -I$(B)/made/policy/lang
+# bison counts errors that nobody reads.
+$(B)/obj/policy/lang/grammar.o: private MADE_CFLAGS += -Wno-unused-but-set-variable
 # flex writes a function that nobody calls.
 $(B)/obj/policy/lang/scanner.o: private MADE_CFLAGS += -Wno-unused-function
 MANUALS += policy/lang/rules.5.scd

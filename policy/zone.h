@@ -3,7 +3,6 @@
 #ifndef DOMUS_POLICY_ZONE_H
 #define DOMUS_POLICY_ZONE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A day that comes each year, and a time on it: when the clocks are changed. */

@@ -15,6 +15,7 @@
 #include "storage/writes.h"
 
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -207,7 +208,7 @@ static void finish_space(struct job *j, struct err *err, const char *out)
 	uint64_t block, blocks, free;
 
 	if (err->code == 0 && sscanf(out, "%" SCNu64 " %" SCNu64 " %" SCNu64, &block, &blocks, &free) == 3 &&
-	    !__builtin_mul_overflow(block, blocks, &space.total) && free <= blocks)
+	    !ckd_mul(&space.total, block, blocks) && free <= blocks)
 		space.free = block * free;
 	else if (err->code == 0)
 		err_set(err, -EIO, "measure %s: no figures came", j->dir->path);

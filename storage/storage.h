@@ -13,7 +13,6 @@
 #include "base/table.h"
 #include "base/vec.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define STORAGE_NAME_MAX 64 /* with the zero: [A-Za-z0-9][A-Za-z0-9._-]* */

@@ -7,8 +7,6 @@
 #include "base/buf.h"
 #include "base/err.h"
 
-#include <stdbool.h>
-
 #define AUDIT_DAYS          90
 #define AUDIT_FILE_BYTES    ((int64_t)16 << 20)
 #define AUDIT_RECORD_BYTES  4096

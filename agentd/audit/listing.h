@@ -5,7 +5,6 @@
 
 #include <dirent.h>
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 /* The oldest day first. */

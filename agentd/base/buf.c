@@ -3,6 +3,7 @@
 #include "buf.h"
 #include "mem.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,7 +14,7 @@ void buf_reserve(struct buf *b, size_t more)
 {
 	size_t need, cap = b->cap ? b->cap : FIRST_CAP;
 
-	if (__builtin_add_overflow(b->len, more, &need) || need > SIZE_MAX / 2 - 1)
+	if (ckd_add(&need, b->len, more) || need > SIZE_MAX / 2 - 1)
 		abort();
 	if (need < b->cap)
 		return;

@@ -101,7 +101,7 @@ static long confine(const struct sock_fprog *filter)
 	return filter ? syscall(SYS_prctl, PR_SET_SECCOMP, (long)SECCOMP_MODE_FILTER, filter) : 0;
 }
 
-__attribute__((noreturn)) static void run(const struct child_plan *p)
+[[noreturn]] static void run(const struct child_plan *p)
 {
 	static const char text[] = "cannot run the program\n";
 

@@ -3,7 +3,6 @@
 #ifndef DOMUS_BASE_HOSTS_H
 #define DOMUS_BASE_HOSTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define HOSTS_MAX     8 /* links that a ring can have */

@@ -5,7 +5,6 @@
 
 #include "env.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct id {

@@ -3,7 +3,6 @@
 #ifndef DOMUS_BASE_JSONR_H
 #define DOMUS_BASE_JSONR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

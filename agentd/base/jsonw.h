@@ -5,7 +5,6 @@
 
 #include "buf.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define JSONW_DEPTH_MAX 32

@@ -12,6 +12,7 @@ bool line_read(const char *path, char *ret, size_t size)
 
 	if (file)
 		fclose(file);
+	/* NOLINTNEXTLINE(clang-analyzer-*): @ret is never NULL, and fgets has ended its string */
 	ret[has ? strcspn(ret, "\n") : 0] = '\0';
 	return has;
 }

@@ -3,7 +3,6 @@
 #ifndef DOMUS_BASE_LINE_H
 #define DOMUS_BASE_LINE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 /* The first line, without its newline and cut to @size. False and "" if there is none. Blocks. */

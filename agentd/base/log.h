@@ -3,8 +3,6 @@
 #ifndef DOMUS_BASE_LOG_H
 #define DOMUS_BASE_LOG_H
 
-#include <stdbool.h>
-
 /* The log target is one of the two pieces of state that a process has in file scope. */
 /*
  * To standard error, one line each: time, level, text; to syslog too when that is not

@@ -8,7 +8,6 @@
 #include <limits.h>
 #include <poll.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <sys/random.h>
 #include <time.h>
@@ -17,7 +16,7 @@
 #include <glib.h>
 
 /* What loop_fd passes on as it is. */
-_Static_assert((int)G_IO_IN == POLLIN && (int)G_IO_OUT == POLLOUT && (int)G_IO_ERR == POLLERR &&
+static_assert((int)G_IO_IN == POLLIN && (int)G_IO_OUT == POLLOUT && (int)G_IO_ERR == POLLERR &&
 	       (int)G_IO_HUP == POLLHUP, "GLib's conditions are poll's");
 
 /* All timers share one source: GLib has no promise about the order of sources. */

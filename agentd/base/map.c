@@ -4,7 +4,6 @@
 #include "mem.h"
 
 #include <endian.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

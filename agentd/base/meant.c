@@ -2,7 +2,6 @@
  * "Did you mean ...?" */
 #include "meant.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 struct meant meant_begin(const char *typed, size_t len)

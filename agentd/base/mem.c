@@ -3,6 +3,7 @@
 #include "mem.h"
 
 #include <errno.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -22,7 +23,7 @@ void *mem_resize(void *p, size_t count, size_t size)
 {
 	size_t bytes;
 
-	if (__builtin_mul_overflow(count, size, &bytes))
+	if (ckd_mul(&bytes, count, size))
 		abort();
 	return or_abort(realloc(p, bytes ? bytes : 1));
 }

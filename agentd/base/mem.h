@@ -23,7 +23,7 @@ void mem_freep(void *pp);
 #define _cleanup_(fn) __attribute__((cleanup(fn)))
 
 /* Gives the pointer away: the variable becomes NULL, so its cleanup does nothing. */
-#define TAKE_PTR(p) ({ __typeof__(p) take_ptr_ = (p); (p) = NULL; take_ptr_; })
+#define TAKE_PTR(p) ({ typeof(p) take_ptr_ = (p); (p) = NULL; take_ptr_; })
 
 #define ARRAY_SIZE(a) (sizeof(a) / sizeof((a)[0]))
 #define container_of(ptr, type, member) \

@@ -7,7 +7,6 @@
 
 #include "buf.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum net_kind { NET_NBD, NET_ISCSI };

@@ -6,10 +6,8 @@
 #include <string.h>
 
 #define ROW(folder, name, package) \
-	{ \
-		name, folder name, name " is missing: install the package " package, \
-			"install the package " package " on this node" \
-	}
+	{ name, folder name, name " is missing: install the package " package, \
+	  "install the package " package " on this node" }
 
 const struct program_info programs[PROGRAM_MAX] = {
 	[PROGRAM_QEMU] = ROW("/usr/bin/", "qemu-system-x86_64", "qemu-system-x86"),

@@ -116,7 +116,7 @@ static void value_out(const struct field *f, const void *m, struct buf *out)
 		wire_put_u8(out, 1);
 		break;
 	case FIELD_ENUM:
-		wire_put_u8(out, (uint8_t) * (const int *)m);
+		wire_put_u8(out, (uint8_t)*(const int *)m);
 		break;
 	case FIELD_ID:
 		wire_put_id(out, m);

@@ -12,7 +12,6 @@
 #include "mem.h"
 #include "wire.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

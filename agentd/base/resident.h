@@ -3,8 +3,6 @@
 #ifndef DOMUS_BASE_RESIDENT_H
 #define DOMUS_BASE_RESIDENT_H
 
-#include <stdbool.h>
-
 /*
  * Locks the program, and every other page from its first use on. False: this process may lock only a
  * limited amount, and has locked nothing. Blocks while it reads the program from disk.

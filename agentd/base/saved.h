@@ -6,8 +6,6 @@
 #include "buf.h"
 #include "err.h"
 
-#include <stdbool.h>
-
 /* The bytes that UTF-8 byte order marks take at the start of @text. */
 size_t saved_mark_length(const char *text, size_t len);
 /* Whether @text begins as UTF-16 or UTF-32 does, with or without a mark. */

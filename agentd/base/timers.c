@@ -2,7 +2,6 @@
  * A queue of timers in slots: a binary heap whose entries know their place, for cancelling. */
 #include "timers.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 
 struct env_timer {

@@ -3,8 +3,6 @@
 #ifndef DOMUS_BASE_URL_H
 #define DOMUS_BASE_URL_H
 
-#include <stdbool.h>
-
 /* Whether it begins as one: "http://", "https://". */
 bool url_is(const char *text);
 /*

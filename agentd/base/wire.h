@@ -7,7 +7,6 @@
 #include "buf.h"
 #include "id.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

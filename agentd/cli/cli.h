@@ -7,7 +7,6 @@
 
 #include <limits.h>
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -3,7 +3,6 @@
 #ifndef DOMUS_CLI_PHRASEBOOK_H
 #define DOMUS_CLI_PHRASEBOOK_H
 
-#include <stdbool.h>
 #include <stdio.h>
 
 enum tool { TOOL_XL, TOOL_XM, TOOL_VIRSH, TOOL_QM, TOOL_MAX };

@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <inttypes.h>
 #include <stdarg.h>
-#include <stdbool.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
@@ -182,7 +182,7 @@ int text_parse_bytes(const char *s, uint64_t *ret)
 	decimals = *rest == '.' ? strspn(rest + 1, "0123456789") : 0;
 	shift = unit_shift(decimals ? rest + 1 + decimals : rest);
 	if (errno || shift < (decimals ? 20 : 0) || n > UINT64_MAX >> shift ||
-	    __builtin_add_overflow(n << shift, fraction_bytes(rest + 1, decimals, shift), &n))
+	    ckd_add(&n, n << shift, fraction_bytes(rest + 1, decimals, shift)))
 		return -EINVAL;
 	*ret = n;
 	return 0;

@@ -8,7 +8,6 @@
 #include "base/err.h"
 #include "proto/methods.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct json_t;		/* jansson's */

@@ -22,7 +22,7 @@ struct corosync_end {
 };
 
 /* The library gives its callbacks no context, so what they say is kept with the handle's number until the dispatch returns. */
-static __thread corosync_cfg_handle_t asking;
+static thread_local corosync_cfg_handle_t asking;
 
 static void on_shutdown(corosync_cfg_handle_t handle, corosync_cfg_shutdown_flags_t flags)
 {

@@ -5,7 +5,6 @@
 
 #include "base/hosts.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

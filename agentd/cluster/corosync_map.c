@@ -6,7 +6,6 @@
 
 #include <corosync/cmap.h>
 #include <corosync/votequorum.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,6 @@
 #include "base/vec.h"
 #include "cluster/corosync_settings.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct corosync_node {

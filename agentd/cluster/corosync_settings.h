@@ -3,7 +3,6 @@
 #ifndef DOMUS_CLUSTER_COROSYNC_SETTINGS_H
 #define DOMUS_CLUSTER_COROSYNC_SETTINGS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -14,7 +14,6 @@
 #include "cluster/log_store.h"
 #include "cluster/membership.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define LEDGER_NAME_MAX	  64

@@ -9,7 +9,6 @@
 #include "base/wire.h"
 #include "ledger.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -7,7 +7,6 @@
 #include "base/id.h"
 #include "base/vec.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

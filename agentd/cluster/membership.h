@@ -6,8 +6,6 @@
 #include "base/vec.h"
 #include "cluster/order.h"
 
-#include <stdbool.h>
-
 /* A view: one ring and the agents of the group in it. Two views are the same when ring and members (node and pid) are. */
 struct view {
 	struct order_ring ring;

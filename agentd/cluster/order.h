@@ -9,7 +9,6 @@
 #include "base/hosts.h"
 #include "cluster/corosync_settings.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

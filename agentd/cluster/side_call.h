@@ -7,8 +7,6 @@
 #include "base/vec.h"
 #include "cluster/side.h"
 
-#include <stdbool.h>
-
 #define SIDE_CALL_BYTES ((size_t)24 * 1024) /* of a question or an answer */
 
 struct side_caller {

@@ -20,7 +20,7 @@ struct page {
 	uint64_t matches; /* so far, with those of other pages */
 };
 
-_Static_assert(PROTO_POINTS_MAX == HISTORY_POINTS_MAX, "a caller may ask for a whole tier");
+static_assert(PROTO_POINTS_MAX == HISTORY_POINTS_MAX, "a caller may ask for a whole tier");
 
 void api_connect_records(struct api *api, struct recorder *recorder, struct inventory *inventory)
 {

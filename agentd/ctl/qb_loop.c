@@ -15,7 +15,6 @@
 
 #include <errno.h>
 #include <poll.h>
-#include <stdbool.h>
 
 #include <glib.h>
 
@@ -27,7 +26,7 @@
 #define NO_FD	      (-1)
 
 /* What is passed on as it is. */
-_Static_assert((int)G_IO_IN == POLLIN && (int)G_IO_OUT == POLLOUT && (int)G_IO_PRI == POLLPRI &&
+static_assert((int)G_IO_IN == POLLIN && (int)G_IO_OUT == POLLOUT && (int)G_IO_PRI == POLLPRI &&
 	       (int)G_IO_ERR == POLLERR && (int)G_IO_HUP == POLLHUP && (int)G_IO_NVAL == POLLNVAL,
 	       "GLib's conditions are poll's");
 

@@ -5,7 +5,6 @@
 
 #include "hypervisor/accelerator.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct options {

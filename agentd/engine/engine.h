@@ -17,7 +17,6 @@
 #include "policy/model.h"
 #include "storage/storage.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct engine_conf {

@@ -6,8 +6,6 @@
 #include "base/wire.h"
 #include "policy/model.h"
 
-#include <stdbool.h>
-
 /* Which of them follows from the model's level: clusters up to level 4 have agents that know only the first. */
 enum model_layout { MODEL_LEVEL4 = 1, MODEL_RECORDS = 2 };
 

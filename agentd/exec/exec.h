@@ -16,8 +16,6 @@
 
 #include "base/hosts.h"
 
-#include <stdbool.h>
-
 /* @err, @index: as model_apply said, and where; or -ENODATA: nobody knows what came of it. */
 typedef void exec_told_fn(void *arg, const struct err *err, uint64_t index);
 

@@ -7,7 +7,6 @@
 #include "base/err.h"
 #include "base/vec.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define FENCE_NAME_MAX   64

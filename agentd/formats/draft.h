@@ -48,18 +48,9 @@ struct pair {
 		*words; /* "theirs=ours theirs=ours"; the first that fits counts. NULL: the same */
 	double unit;    /* of a number: how many of theirs are one of ours; 0: 1 */
 };
-#define SAME(path, key) \
-	{ \
-		path, key, NULL, 0 \
-	}
-#define WORDS(path, key, words) \
-	{ \
-		path, key, words, 0 \
-	}
-#define SCALED(path, key, unit) \
-	{ \
-		path, key, NULL, unit \
-	}
+#define SAME(path, key)         { path, key, NULL, 0 }
+#define WORDS(path, key, words) { path, key, words, 0 }
+#define SCALED(path, key, unit) { path, key, NULL, unit }
 #define ONE_ZERO "1=true 0=false true=true false=false yes=true no=false on=true off=false"
 #define MODELS   "e1000=e1000 e1000e=e1000e rtl8139=rtl8139 vmxnet3=vmxnet3 virtio=virtio"
 #define CACHES   "none=none writeback=writeback writethrough=writethrough directsync=directsync"

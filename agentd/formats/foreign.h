@@ -9,7 +9,6 @@
 #include "base/err.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define FOREIGN_MAX (1 << 20) /* bytes of a file */
 

@@ -9,8 +9,6 @@
 #include "base/err.h"
 #include "base/vec.h"
 
-#include <stdbool.h>
-
 #define ITEM_DEPTH_MAX 32
 #define ITEM_COUNT_MAX 10000
 #define ITEM_TOO_MANY  "the file has more than 10,000 values, or nests them deeper than 32"

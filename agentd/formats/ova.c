@@ -24,7 +24,7 @@
 	X(read_open_filename) \
 	X(read_next_header) \
 	X(read_data_block) X(read_free) X(entry_pathname) X(entry_filetype) X(entry_size)
-#define DECLARE(name) __typeof__(archive_##name) *(name);
+#define DECLARE(name) typeof(archive_##name) *(name);
 #define LOAD(name)    &&(lib->name = dlsym(handle, "archive_" #name))
 
 struct library {

@@ -6,8 +6,6 @@
 #include "base/buf.h"
 #include "base/err.h"
 
-#include <stdbool.h>
-
 /* Whether @path is a regular file that begins as a tar file does. */
 bool ova_is_archive(const char *path);
 

@@ -4,7 +4,6 @@
 #ifndef DOMUS_GUARD_GUARD_H
 #define DOMUS_GUARD_GUARD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define GUARD_WATCHDOG_S 4  /* the timeout unless the agent grants one */

@@ -8,7 +8,6 @@
 #include <crypt.h>
 #include <liboath/oath.h>
 #include <security/pam_appl.h>
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -7,7 +7,6 @@
 #include "base/err.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 enum key_type { KEY_TEXT, KEY_NUMBER, KEY_BOOL, KEY_OBJECT, KEY_ARRAY };
 

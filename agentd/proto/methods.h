@@ -6,7 +6,6 @@
 
 #include "base/table.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define DOMUS_VERSION "0.1.0"	/* of all programs; agents tell it to each other */

@@ -6,7 +6,7 @@
 
 #define INTERFACES "/etc/network/interfaces"
 #define FILES_MAX  256
-#define STANZA     "iface|mapping|auto|allow-.*|source|source-directory|rename|no-auto-down|no-scripts"
+#define STANZA "iface|mapping|auto|allow-.*|source|source-directory|rename|no-auto-down|no-scripts"
 /* These options are about the cable and stay with the port. All others move with the address. */
 #define OF_PORT \
 	"(bond|vlan|ethernet|offload|link|hardware)[-_].*|slaves|mtu|hwaddress|pre-up|post-down"

@@ -7,7 +7,6 @@
 
 #include <glib.h>
 #include <jansson.h>
-#include <stdbool.h>
 
 #define SYSTEM_YES "(?i)\\s*y(es)?\\s*" /* a person's answer */
 #define WORDS(...) ((const char *const[]){ __VA_ARGS__, NULL })

@@ -8,7 +8,6 @@
 #include "base/err.h"
 #include "base/vec.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

@@ -7,7 +7,6 @@
 #include "ledger_db.h"
 
 #include <sqlite3.h>
-#include <stdbool.h>
 
 #define PATH_SIZE 1024
 

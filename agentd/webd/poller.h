@@ -7,8 +7,6 @@
 #include "base/buf.h"
 #include "base/loop.h"
 
-#include <stdbool.h>
-
 struct poller;
 struct poller *poller_new(struct loop *loop);
 void poller_free(struct poller *p); /* all watches must be gone */

@@ -13,7 +13,8 @@ domus-webd.may := base proto rest webd
 domus-webd.install := sbin
 MANUALS += agentd/webd/domus-webd.8.scd
 
-# The assembler includes these files.
+# It embeds these files.
+$(B)/obj/agentd/webd/serve/files.o: private MADE_CFLAGS := --embed-dir=$(B)/made
 $(B)/obj/agentd/webd/serve/files.o: $(B)/made/openapi.json $(B)/made/console/files.inc
 
 .PHONY: install-monitoring

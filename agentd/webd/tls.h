@@ -5,7 +5,6 @@
 
 #include <jansson.h>
 #include <openssl/ssl.h>
-#include <stdbool.h>
 
 /* Zero has none. It must not move. */
 struct tls {

@@ -8,7 +8,6 @@
 
 #include "base/err.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define RELAY_MAGIC   "M\1\1\1" /* the first bytes of a stream without TLS */

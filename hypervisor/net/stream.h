@@ -9,7 +9,6 @@
 #include "base/loop.h"
 #include "base/vec.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Where a target listens: domus-hypervisor(7) names them for firewalls. */

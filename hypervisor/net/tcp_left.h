@@ -5,7 +5,6 @@
 #define DOMUS_NET_TCP_LEFT_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -6,8 +6,6 @@
 
 #include "base/err.h"
 
-#include <stdbool.h>
-
 /* The descriptors stay the caller's. */
 struct tunnel_conf {
 	bool is_source;

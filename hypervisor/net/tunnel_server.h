@@ -18,6 +18,6 @@ struct tunnel_server_conf {
 
 /* Ends the process, with all its threads, when the owner has ended. A source also ends once it is
  * idle, since an agent that restarts does not resume the copy. */
-_Noreturn void tunnel_server_run(const struct tunnel_server_conf *conf);
+[[noreturn]] void tunnel_server_run(const struct tunnel_server_conf *conf);
 
 #endif

@@ -138,7 +138,7 @@ static void tell_gone(struct domain *d, const char *why)
 	struct qemu *q = d->q;
 	struct qemu_waiter waiter, copying = d->copies.waiter;
 	struct err none = { 0 }, gone, ended_copies;
-	__typeof__(d->kills) kills;
+	typeof(d->kills) kills;
 
 	err_set(&gone, -ECHILD, "its process is gone: %s", why);
 	if (d->step == STEP_CREATE || d->step == STEP_PREPARE_IN)

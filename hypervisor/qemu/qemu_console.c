@@ -12,7 +12,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#define NO_GROUP ((gid_t)-1)
+#define NO_GROUP ((gid_t) - 1)
 
 static const char *const suffixes[] = { QEMU_SERIAL_SOCKET, QEMU_SERIAL_SOCKET "1",
 					QEMU_SERIAL_SOCKET "2", QEMU_SERIAL_SOCKET "3",

@@ -7,7 +7,6 @@
 #include "base/err.h"
 #include "base/jsonr.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

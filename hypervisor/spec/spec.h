@@ -9,7 +9,6 @@
 #include "base/table.h"
 #include "base/vec.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

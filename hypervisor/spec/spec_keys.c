@@ -7,10 +7,11 @@
 #include <string.h>
 
 #define KEY_AS(name_, owner, member, type_, ...) \
-	{ \
-		.name = name_, .type = &spec_##type_, .offset = offsetof(struct owner, member), \
-		.size = sizeof(((struct owner *)0)->member), __VA_ARGS__ \
-	}
+	{ .name = name_, \
+	  .type = &spec_##type_, \
+	  .offset = offsetof(struct owner, member), \
+	  .size = sizeof(((struct owner *)0)->member), \
+	  __VA_ARGS__ }
 #define TOP(member, ...)   KEY_AS(#member, guest_spec, member, __VA_ARGS__)
 #define DISK(member, ...)  KEY_AS(#member, spec_disk, member, __VA_ARGS__)
 #define NIC(member, ...)   KEY_AS(#member, spec_nic, member, __VA_ARGS__)

@@ -7,7 +7,8 @@ Summary: Cluster manager for virtual machines: command line
 License: Apache-2.0
 Source0: domus-%{version}.tar.gz
 ExclusiveArch: x86_64
-BuildRequires: gcc make bison flex scdoc
+BuildRequires: gcc >= 16
+BuildRequires: make bison flex scdoc
 BuildRequires: corosynclib-devel pacemaker-libs-devel
 BuildRequires: pkgconfig(devmapper) pkgconfig(expat) pkgconfig(glib-2.0) pkgconfig(jansson)
 BuildRequires: pkgconfig(libcrypt) pkgconfig(libiscsi) pkgconfig(libosinfo-1.0) pkgconfig(libqb)

@@ -118,8 +118,8 @@ static const struct guest_snapshot *recorded(const struct model *m, const struct
 	return s && snapshot_remains(m, g, s) ? s : NULL;
 }
 
-static int delete (struct model *m, struct guest *g, const struct command *c, volume_list *all,
-		   struct err *ret_err)
+static int delete(struct model *m, struct guest *g, const struct command *c, volume_list *all,
+		  struct err *ret_err)
 {
 	const struct guest_snapshot *s = recorded(m, g, c->detail);
 
@@ -190,7 +190,7 @@ int snapshot_change_guest(struct model *m, const struct command *c, struct err *
 	if (c->kind == CMD_SNAPSHOT_CREATE)
 		rc = create(m, g, c, &all, ret_err);
 	else if (c->kind == CMD_SNAPSHOT_DELETE)
-		rc = delete (m, g, c, &all, ret_err);
+		rc = delete(m, g, c, &all, ret_err);
 	else
 		rc = revert(m, g, c, &all, ret_err);
 	vec_free(&all);

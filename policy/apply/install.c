@@ -14,7 +14,7 @@
 
 #define ATTEMPTS_MAX   3 /* each one but the last leaves a disk behind */
 #define EMPTY_RUNS_MAX 5 /* an installer that reboots at once must not do so for ever */
-#define STEM_MAX       30 /* of a disk's name: "-unfinished-" and a ledger index have to fit behind it */
+#define STEM_MAX 30 /* of a disk's name: "-unfinished-" and a ledger index have to fit behind it */
 
 static const char *const install_phase_names[INSTALL_PHASE_MAX] = {
 	[INSTALL_NONE] = "none", [INSTALL_WAITING] = "waiting", [INSTALL_RUNNING] = "running",

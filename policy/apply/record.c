@@ -6,6 +6,7 @@
 
 #include "policy/lookup.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 #define FAILURES_MAX 32 /* of each node: more than a specification's restart_max */
@@ -104,7 +105,7 @@ static int64_t deadline(const struct model *m, enum op_kind kind, const struct g
 
 	if (kind == OP_SEND && g)
 		return g->move.deadline_us;
-	if (__builtin_add_overflow(m->time_us, patience(kind, g), &sum))
+	if (ckd_add(&sum, m->time_us, patience(kind, g)))
 		return INT64_MAX;
 	return sum;
 }

@@ -5,9 +5,9 @@
 #include "policy/limits.h"
 #include "policy/predict.h"
 
-#define BOOT_MAX_US      (900 * US_PER_S) /* a guest agent that answers later was installed meanwhile */
-#define LINK_LEAST_MIB   16               /* a shorter stream tells nothing of the link */
-#define AT_LIMIT_PERCENT 75               /* nor does one that comes so near its limit */
+#define BOOT_MAX_US (900 * US_PER_S) /* a guest agent that answers later was installed meanwhile */
+#define LINK_LEAST_MIB   16          /* a shorter stream tells nothing of the link */
+#define AT_LIMIT_PERCENT 75          /* nor does one that comes so near its limit */
 
 static uint32_t saturated(int64_t value)
 {

@@ -7,7 +7,7 @@
 #define LOOK_MINUTES    15
 #define INSTALL_MINUTES 120
 #define REBOOT_MINUTES  30
-#define REST_US         (2 * US_PER_S) /* an agent that keeps crashing is never online for so long */
+#define REST_US (2 * US_PER_S) /* an agent that keeps crashing is never online for so long */
 
 typedef void step_fn(struct ha_round *r, const struct update_host *h, const struct node *n);
 

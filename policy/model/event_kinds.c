@@ -42,9 +42,9 @@ const char *event_kind_sentence(enum event_kind kind)
 
 struct notice_field event_kind_field(enum event_kind kind, size_t i)
 {
-	static const char marks[] = {
-		[NOTICE_NUMBER] = '#', [NOTICE_FLAG] = '?', [NOTICE_NODE] = '@'
-	};
+	static const char marks[] = { [NOTICE_NUMBER] = '#',
+				      [NOTICE_FLAG] = '?',
+				      [NOTICE_NODE] = '@' };
 	const char *name =
 		kind != EVENT_KIND_INVALID && i < NOTICE_FIELDS_MAX ? rows[kind].fields[i] : NULL;
 	const char *mark = name ? memchr(marks, name[0], sizeof(marks)) : NULL;

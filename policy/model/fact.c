@@ -5,6 +5,7 @@
 #include "base/buf.h"
 #include "base/utf8.h"
 
+#include <stdckdint.h>
 #include <string.h>
 
 static const char *const fact_type_names[FACT_TYPE_MAX] = {
@@ -128,7 +129,7 @@ static bool to_number(const char *s, int64_t *ret)
 	int64_t sign = *s == '-' ? -1 : 1, n = 0;
 
 	for (s += *s == '-'; *s; s++)
-		if (__builtin_mul_overflow(n, 10, &n) || __builtin_add_overflow(n, sign * (*s - '0'), &n))
+		if (ckd_mul(&n, n, 10) || ckd_add(&n, n, sign * (*s - '0')))
 			return false;
 	*ret = n;
 	return true;

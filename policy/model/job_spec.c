@@ -10,9 +10,7 @@
 enum setting_type { SETTING_TEXT, SETTING_NUMBER, SETTING_TIME, SETTING_BOOL };
 
 #define SETTING(type, key, min, max) \
-	{ \
-#key, offsetof(struct job_spec, key), SETTING_##type, min, max \
-	}
+	{ #key, offsetof(struct job_spec, key), SETTING_##type, min, max }
 #define TEXT(key) SETTING(TEXT, key, 0, sizeof(((struct job_spec *)0)->key))
 #define BOOL(key) SETTING(BOOL, key, 0, 1)
 

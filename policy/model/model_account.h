@@ -8,7 +8,6 @@
 #include "base/vec.h"
 #include "policy/model/model_sizes.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define ACCOUNT_MONTHS_KEPT 13

@@ -9,7 +9,6 @@
 #include "base/vec.h"
 #include "policy/model/model_sizes.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* What a cluster restore has said of a guest. Since level 9. */

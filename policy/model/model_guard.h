@@ -6,7 +6,6 @@
 #include "base/table.h"
 #include "policy/model/model_sizes.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A cluster that never chose has the first one. policy/timing.h has their values. */

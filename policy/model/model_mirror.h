@@ -7,7 +7,6 @@
 #include "base/vec.h"
 #include "policy/model/model_sizes.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* A draft is a volume that is still being filled. No definition names it. */

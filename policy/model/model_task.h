@@ -7,8 +7,6 @@
 #include "base/vec.h"
 #include "policy/model/model_event.h"
 
-#include <stdbool.h>
-
 #define TASKS_KEPT       100  /* finished ones of each kind */
 #define TASKS_PER_NODE   48   /* that run at once; each takes up to two connections */
 #define TASKS_OPEN_MAX   1024 /* that run, or are being cleaned up */

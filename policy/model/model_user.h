@@ -7,7 +7,6 @@
 #include "base/table.h"
 #include "policy/model/model_sizes.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #define USERS_MAX       1024

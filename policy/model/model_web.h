@@ -6,7 +6,6 @@
 #include "base/id.h"
 #include "policy/model/model_sizes.h"
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Bytes of PEM; both together have to fit into one message. */

@@ -96,10 +96,11 @@ static const struct record_type miss_record = RECORD(move_miss, miss_rows);
 
 /* Rows of a struct event_body. Their keys lack the "body.": "text" is in the digests of all levels. */
 #define BODY(number_, type_, owner, member, key_, ...) \
-	{ \
-		.number = number_, .type = FIELD_##type_, .key = key_, \
-		.offset = offsetof(struct owner, body.member), __VA_ARGS__ \
-	}
+	{ .number = number_, \
+	  .type = FIELD_##type_, \
+	  .key = key_, \
+	  .offset = offsetof(struct owner, body.member), \
+	  __VA_ARGS__ }
 #define BODY_TEXT(number, owner, member, key, ...) \
 	BODY(number, TEXT, owner, member, key, .max = sizeof(((struct event_body *)0)->member), \
 	     __VA_ARGS__)

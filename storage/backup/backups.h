@@ -7,7 +7,6 @@
 #include "base/err.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 
 #define SHELF_MANIFEST "backup.json"
 #define SHELF_DELETED  "deleted.json" /* its name in a deleted backup that a later one needs */

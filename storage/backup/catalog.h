@@ -4,7 +4,6 @@
 #define DOMUS_BACKUP_CATALOG_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /*
  * A new array of manifests from the directory @root: by guest, and each guest's newest first. Each gets the keys

@@ -271,7 +271,7 @@ static void name_newest(const struct work *w, const json_t *all, const json_t *d
 	}
 }
 
-static int delete (const struct work *w)
+static int delete(const struct work *w)
 {
 	json_auto_t *all = read_catalog(w), *there = catalog_in(all, w->guest ?: "");
 	const json_t *backup = find_named(w, all);

@@ -3,8 +3,6 @@
 #ifndef DOMUS_BACKUP_SEAL_H
 #define DOMUS_BACKUP_SEAL_H
 
-#include <stdbool.h>
-
 #define SEAL_KEY_SIZE  65
 #define SEAL_SALT_SIZE 33
 

@@ -8,8 +8,6 @@
 
 #include "base/err.h"
 
-#include <stdbool.h>
-
 /* Beforehand: finds the kernel's device-mapper, uses what the calls below use, and keeps libdevmapper from writing to standard error. Returns 0. */
 int dm_warm_up(void);
 

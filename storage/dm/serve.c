@@ -86,7 +86,7 @@ static void take(const struct server *s, char packet[static DM_ORDER_MAX], struc
 }
 
 /* All that it needs it has used once before the order comes, and it stays in memory. */
-__attribute__((noreturn)) static void work(const struct server *s)
+[[noreturn]] static void work(const struct server *s)
 {
 	struct taken taken = { .pid = getpid() };
 	char packet[DM_ORDER_MAX];

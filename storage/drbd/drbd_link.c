@@ -137,9 +137,9 @@ static uint16_t find_family(void)
 static int request(uint8_t command, const struct buf *body, struct message *ret,
 		   struct err *ret_err)
 {
-	static const char *const verbs[] = {
-		[GET_STATUS] = "show a device", [CONNECT] = "connect", [DISCONNECT] = "disconnect"
-	};
+	static const char *const verbs[] = { [GET_STATUS] = "show a device",
+					     [CONNECT] = "connect",
+					     [DISCONNECT] = "disconnect" };
 	uint16_t family = find_family();
 	struct drbd_head head;
 

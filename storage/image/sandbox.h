@@ -3,8 +3,6 @@
 #ifndef DOMUS_STORAGE_SANDBOX_H
 #define DOMUS_STORAGE_SANDBOX_H
 
-#include <stdbool.h>
-
 /* A file in memory with the filter, as bwrap's --seccomp wants it; the caller closes it. @network: it may connect. -1: there is none. */
 int sandbox_filter(bool network);
 

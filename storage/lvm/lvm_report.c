@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 #include <jansson.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -134,7 +135,7 @@ static bool head_in(const json_t *row, struct lvm_volume *ret)
 /* @factor extents of a size in sectors; false when that is no offset of a disk. */
 static bool extents(uint64_t factor, uint64_t size, uint64_t *ret)
 {
-	return !__builtin_mul_overflow(factor, size, ret) && *ret <= INT64_MAX / 512;
+	return !ckd_mul(ret, factor, size) && *ret <= INT64_MAX / 512;
 }
 
 static bool piece_in(const json_t *row, struct lvm_piece *ret)

@@ -312,7 +312,7 @@ static void failover(uint32_t nodes, uint32_t guests, const char *path)
 }
 
 /* The linker sends each decision of a forecast through here. */
-__typeof__(ha_step) __real_ha_step, __wrap_ha_step;
+typeof(ha_step) __real_ha_step, __wrap_ha_step;
 static double longest_decision_us;
 
 void __wrap_ha_step(const struct model *m, const struct ha_conf *conf, struct planner **kept, int64_t at_us, struct ha_out *out)

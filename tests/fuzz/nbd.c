@@ -24,7 +24,7 @@ void fuzz_nbd(const char *text, size_t len)
 	struct disk_writer *w = disk_writer_new(&o);
 	int pair[2];
 
-	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, pair) < 0 ||
+	if (!o.log || socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, pair) < 0 ||
 	    write(pair[0], text, len) < 0)
 		abort();
 	if (nbd_sink_serve(pair[1], w, o.file.size) == 0)

@@ -16,7 +16,7 @@ FUZZ := $(BUILD)/fuzz
 FUZZ_CFLAGS := -O1 -g -fsanitize=fuzzer-no-link -fno-sanitize=pointer-overflow -Wno-missing-field-initializers
 fuzz-program:
 	@packaging/deps.sh install fuzz
-	+@$(MAKE) --no-print-directory FUZZING=1 SAN=1 CC=clang BUILD=$(FUZZ) CFLAGS="$(FUZZ_CFLAGS)" \
+	+@$(MAKE) --no-print-directory FUZZING=1 SAN=1 CC=clang-22 BUILD=$(FUZZ) CFLAGS="$(FUZZ_CFLAGS)" \
 		LDFLAGS=-fsanitize=fuzzer $(FUZZ)/san/bin/domus-fuzz-rules
 
 fuzz: fuzz-program

@@ -49,6 +49,8 @@ static void load_modules(void)
 		if (syscall(SYS_finit_module, open(path, O_RDONLY), "", 0) < 0)
 			perror(name);
 	}
+	if (list)
+		fclose(list);
 }
 
 static void bring_up_network(void)
@@ -91,7 +93,7 @@ static void obey(int disk)
 
 static void count(int disk)
 {
-	static _Alignas(4096) union {
+	static alignas(4096) union {
 		struct record record;
 		char bytes[SECTOR];
 	} sector;

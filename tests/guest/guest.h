@@ -3,7 +3,6 @@
 #ifndef DOMUS_GUEST_H
 #define DOMUS_GUEST_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum guest_end { GUEST_RUNS, GUEST_POWEROFF, GUEST_REBOOT, GUEST_CRASH };

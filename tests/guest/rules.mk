@@ -13,15 +13,15 @@ endif
 
 LAB_NEEDS += $(GUEST)/vmlinux $(GUEST)/initrd.img
 
-$(GUEST)/init: $(GUEST_SRC) tests/guest/guest.h
+$(GUEST)/init: $(GUEST_SRC) tests/guest/guest.h $(COMPILER)
 	@mkdir -p $(@D)
 	$(if $(V),,@echo "  GUEST $@")
-	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -O2 -static -s -o $@ $(GUEST_SRC)
+	$(Q)$(CC) $(BASE_CFLAGS) -O2 -static -s -o $@ $(GUEST_SRC)
 
 LAB_NEEDS += $(GUEST)/installer
-$(GUEST)/installer: tests/guest/installer.c
+$(GUEST)/installer: tests/guest/installer.c $(COMPILER)
 	@mkdir -p $(@D)
-	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -O2 -static -s -o $@ $<
+	$(Q)$(CC) $(BASE_CFLAGS) -O2 -static -s -o $@ $<
 
 $(GUEST_CACHE)/package: | tests/guest/kernel.py
 	$(if $(V),,@echo "  FETCH $@")
@@ -41,9 +41,9 @@ $(GUEST)/tally $(GUEST)/beacon $(GUEST)/stamp $(GUEST)/announcer: $(GUEST)/%: te
 	@mkdir -p $(@D)
 	$(Q)$(AS) --32 -o $@.o $< && $(LD) -m elf_i386 -Ttext 0x7c00 -e 0x7c00 --oformat binary -o $@ $@.o
 
-$(GUEST)/domu.img: tests/guest/domu.c $(GUEST_CACHE)/package tests/guest/kernel.py
+$(GUEST)/domu.img: tests/guest/domu.c $(COMPILER) $(GUEST_CACHE)/package tests/guest/kernel.py
 	@mkdir -p $(@D)
-	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -O2 -static -s -o $(GUEST)/domu $<
+	$(Q)$(CC) $(BASE_CFLAGS) -O2 -static -s -o $(GUEST)/domu $<
 	$(Q)$(PYTHON) tests/guest/kernel.py xen-initrd $(GUEST_CACHE) $(GUEST)/domu $@
 
 # For its validators.

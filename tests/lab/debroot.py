@@ -50,13 +50,24 @@ def bootstrap(root: Path, suite: str, packages: Iterable[str]) -> None:
     (root / NO_DAEMONS).chmod(0o755)
 
 
-def inside(root: Path, script: str, mnt: Path, online: bool = False) -> str:
+def inside(root: Path, script: str, mnt: Path, online: bool = False, options: Iterable[object] = ()) -> str:
     """Runs a script there, in the folder @mnt of the host. All of its processes end with it."""
     network = ["--ro-bind", "/etc/hosts", "/etc/hosts"] if online else ["--unshare-net"]
     return run("bwrap", "--bind", root, "/", "--dev", "/dev", "--proc", "/proc", "--tmpfs", "/run", "--bind", mnt, "/mnt", "--chdir", "/mnt",
-               "--unshare-pid", "--unshare-ipc", "--unshare-uts", *network, "--die-with-parent", "--cap-add", "ALL",
+               "--unshare-pid", "--unshare-ipc", "--unshare-uts", *network, *options, "--die-with-parent", "--cap-add", "ALL",
                "/usr/bin/env", "-u", "TMPDIR", "PATH=/usr/lib/ccache:/usr/sbin:/usr/bin", "HOME=/root", "LC_ALL=C.UTF-8",
                "DEBIAN_FRONTEND=noninteractive", "sh", "-ec", script)
+
+
+def compile_inside(root: Path, script: str, mnt: Path) -> str:
+    """As inside(), with the host's GCC as CC, since Debian's is too old. Headers and libraries are the root's."""
+    driver = Path(shutil.which(re.search(r"^COLLECT_GCC=(.*)", run("cc", "-v"), re.M)[1])).resolve()
+    prefix = driver.parents[1]
+    if prefix == Path("/usr"):
+        raise LabError(f"{driver} cannot be lent to another root; put a GCC with a prefix of its own first in PATH")
+    # In its direct mode ccache misses a change of a file that #embed reads.
+    return inside(root, script, mnt, options=("--ro-bind", prefix, prefix, "--setenv", "CC", f"ccache {driver} --sysroot=/",
+                                              "--setenv", "CCACHE_NODIRECT", "1"))
 
 
 def cached(folder: Path, recipe: object, make: Callable[[Path], None]) -> Path:
@@ -93,7 +104,7 @@ def repository(build: Path, suite: str, commit: str | None = None) -> Path:
 
     def make(out: Path) -> None:
         run("tar", "-xf", source, "-C", out, "--one-top-level=tree", "--strip-components=1")
-        inside(builder(build, suite), f"cd tree; {WITHOUT_SYMBOLS} CCACHE_NOHASHDIR=1 packaging/build.sh deb build; mv build/deb/* ..", out)
+        compile_inside(builder(build, suite), f"cd tree; {WITHOUT_SYMBOLS} CCACHE_NOHASHDIR=1 packaging/build.sh deb build; mv build/deb/* ..", out)
         shutil.rmtree(out / "tree")
 
     return cached(build / "cache/packages", (suite, source.read_bytes()), make)

@@ -41,7 +41,7 @@ def add_kernel(root: Path, fetched: Path, out: Path) -> None:
         shutil.copy(path, target)
     inside(root, f"depmod {source.name}", fetched)
     kernel.vmlinux(fetched, out / "vmlinux")
-    run("cc", "-D_GNU_SOURCE", "-O2", "-static", "-s", "-o", fetched / "boot", HERE / "vmlab_boot.c")
+    run("cc", "-std=gnu23", "-fzero-init-padding-bits=all", "-D_GNU_SOURCE", "-O2", "-static", "-s", "-o", fetched / "boot", HERE / "vmlab_boot.c")
     kernel.initrd(fetched, fetched / "boot", out / "initrd.img", ROOT_MODULES)
 
 

@@ -3,7 +3,6 @@
 #ifndef DOMUS_LAB_LIFE_H
 #define DOMUS_LAB_LIFE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /*

@@ -22,7 +22,8 @@ from web_clients import EXAMPLES, as_client, need
 from webkit import Screen, until
 
 LAB_WISHES, switched_on, web = test_web.LAB_WISHES, test_web.switched_on, test_web.web
-NPM_PACKAGES = ("openapi-typescript@7", "openapi-fetch@0.14", "typescript@5", "@types/node@20", "@seriousme/openapi-schema-validator@2")
+NPM_PACKAGES = ("openapi-typescript@7", "typescript@5",     # the latest that openapi-typescript accepts
+                "openapi-fetch@0.17", "@types/node@26", "@seriousme/openapi-schema-validator@2")
 CLIENT = """
 import createClient from "openapi-fetch";
 import type { paths } from "./domus.js";
@@ -41,7 +42,7 @@ console.log(data?.node?.toUpperCase(), data?.memory_mib.toFixed(), error?.code);
 def test_debian13(build, tmp_path):
     """All of test_web.py and test_console.py, with a domus-webd that is built and runs there."""
     root = debroot.builder(build, "trixie")
-    debroot.inside(root, "make -s BUILD=/var/tmp/domus /var/tmp/domus/bin/domus-webd /var/tmp/domus/bin/domus-https", debroot.TOP)
+    debroot.compile_inside(root, "make -s BUILD=/var/tmp/domus /var/tmp/domus/bin/domus-webd /var/tmp/domus/bin/domus-https", debroot.TOP)
     debroot.run("env", f"LAB_WEBD_ROOT={root}", sys.executable, "-m", "pytest", "-q", "-p", "no:cacheprovider", "--tb=short", "--show-capture=no",
                 f"--basetemp={tmp_path}", test_web.__file__, Path(__file__).with_name("test_console.py"))
 

@@ -10,16 +10,16 @@ $(B)/bin/fence_lab: tests/lab/fence_lab.c tests/lab/power.c tests/lab/life.c \
 $(B)/bin/vmlab-writer: tests/lab/vmlab_writer.c
 
 # Static, since a power switch has to be fast.
-$(LAB_PROGRAMS) $(B)/bin/vmlab-writer:
+$(LAB_PROGRAMS) $(B)/bin/vmlab-writer: $(COMPILER)
 	@mkdir -p $(@D)
 	$(if $(V),,@echo "  LAB  $@")
-	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE $(WARNINGS) -O2 -static -s -o $@ $(filter %.c,$^)
+	$(Q)$(CC) $(BASE_CFLAGS) -O2 -static -s -o $@ $(filter %.c,$^)
 
 LAB_NEEDS += $(B)/bin/lab_board.so
 all: $(B)/bin/lab_board.so
-$(B)/bin/lab_board.so: tests/lab/lab_board.c
+$(B)/bin/lab_board.so: tests/lab/lab_board.c $(COMPILER)
 	@mkdir -p $(@D)
-	$(Q)$(CC) -std=gnu11 -D_GNU_SOURCE -U_FORTIFY_SOURCE $(WARNINGS) -O2 -shared -fPIC -o $@ $<
+	$(Q)$(CC) $(BASE_CFLAGS) -U_FORTIFY_SOURCE -O2 -shared -fPIC -o $@ $<
 
 BENCHES += bench-lab
 .PHONY: bench-lab

@@ -103,7 +103,7 @@ def make(work: Path, out: Path, packages: tuple[str, ...] = PACKAGES, modules: t
     kernel.fetch(fetched, KERNEL)
     kernel.vmlinux(fetched, out / "vmlinux")
     add_modules(fetched, root, modules)
-    run("cc", "-std=gnu11", "-D_GNU_SOURCE", "-Wall", "-Wextra", "-Werror", "-O2", "-static", "-s", "-o", work / "boot", HERE / "vmlab_boot.c")
+    run("cc", "-std=gnu23", "-fzero-init-padding-bits=all", "-D_GNU_SOURCE", "-Wall", "-Wextra", "-Werror", "-O2", "-static", "-s", "-o", work / "boot", HERE / "vmlab_boot.c")
     kernel.initrd(fetched, work / "boot", out / "initrd.img", ROOT_MODULES)
     add_own(root)
     say("its disk")

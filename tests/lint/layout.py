@@ -11,7 +11,7 @@ from pathlib import Path
 
 OLD = Path("tests/lint/old_layout.txt")
 FOLDERS = ("agentd", "hypervisor", "policy", "storage", "tests")
-TOOL = "clang-format-14"    # Debian 12's: other versions lay out some lines differently
+TOOL = "clang-format-22"    # other versions lay out some lines differently
 
 
 def would_change(paths: set[str]) -> set[str]:

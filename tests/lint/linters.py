@@ -15,7 +15,7 @@ from pathlib import Path
 
 LISTS = (Path("tests/lint/old_layout.txt"), Path("tests/lint/old_sources.txt"))
 DIRECTORIES = (".ci", "agentd", "docs", "hypervisor", "packaging", "policy", "resource-agents", "storage", "tests")
-TIDY = "clang-tidy-14"      # Debian 12's: each version adds checks to the groups
+TIDY = "clang-tidy-22"      # each version adds checks to the groups
 
 
 def is_python(path: Path) -> bool:

@@ -73,7 +73,7 @@ def prepare(release: str, build: Path) -> Path:
     shutil.rmtree(tree, ignore_errors=True)
     history.unpack(release, tree)
     shutil.copytree(build / "bin", tree / "build/bin", ignore=shutil.ignore_patterns("lab_node", "fence_lab"))
-    subprocess.run(["make", "-s", "BUILD=build", "build/bin/lab_node", "build/bin/fence_lab"], cwd=tree, check=True)
+    subprocess.run(["make", "-s", "BUILD=build", history.COMPILER, "build/bin/lab_node", "build/bin/fence_lab"], cwd=tree, check=True)
     reword(tree / "tests/lab")
     allow_threads(tree / "tests/lab/conftest.py")
     for name in BOARD:

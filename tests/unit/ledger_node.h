@@ -110,8 +110,8 @@ static inline uint64_t world_random(struct world *w, uint64_t below)
 }
 
 #define world_fail(w, fmt, ...) \
-	fail_msg("seed %lu, step %lu: " fmt, (unsigned long)(w)->seed, (unsigned long)(w)->steps, \
-		 ##__VA_ARGS__)
+	fail_msg("seed %lu, step %lu: " fmt, (unsigned long)(w)->seed, (unsigned long)(w)->steps \
+		 __VA_OPT__(,) __VA_ARGS__)
 
 static inline struct id world_id(struct world *w)
 {

@@ -10,8 +10,8 @@
 #define APPLY(a, ...) assert_int_equal(TRY(a, __VA_ARGS__), 0)
 #define BERLIN        "CET-1CEST,M3.5.0,M10.5.0/3"
 #define HOUR_S        INT64_C(3600)
-#define SPRING_S      INT64_C(1774742400) /* 29 March 2026, 00:00 UTC: summer time begins at 01:00 */
-#define AUTUMN_S      INT64_C(1792886400) /* 25 October 2026: it ends at 01:00 */
+#define SPRING_S INT64_C(1774742400) /* 29 March 2026, 00:00 UTC: summer time begins at 01:00 */
+#define AUTUMN_S INT64_C(1792886400) /* 25 October 2026: it ends at 01:00 */
 
 static int64_t next_s(const struct backup_job *job, int64_t after_s)
 {

@@ -6,7 +6,7 @@
 #include "world/cluster.h"
 
 /* The linker sends each call of ledger_tick through this file. */
-__typeof__(ledger_tick) __real_ledger_tick, __wrap_ledger_tick;
+typeof(ledger_tick) __real_ledger_tick, __wrap_ledger_tick;
 static size_t ticks, bursts;
 static int64_t last_us;
 

@@ -41,11 +41,8 @@
 	"[{\"name\":\"n1\",\"state\":\"online\",\"cpus\":4," USAGE \
 	"},{\"name\":\"n2\",\"state\":\"lost\",\"usage\":null}]"
 
-#define ANSWERS(...) ((const struct canned_answer[]){ __VA_ARGS__, { 0 } })
-#define SAYS(method, text) \
-	{ \
-		method, 0, text, false \
-	}
+#define ANSWERS(...)          ((const struct canned_answer[]){ __VA_ARGS__, { 0 } })
+#define SAYS(method, text)    { method, 0, text, false }
 #define HISTORY(next, series) SAYS("history", PAGE(next, series))
 #define CLOCK                 HISTORY(0, "")
 

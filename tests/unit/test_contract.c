@@ -133,11 +133,8 @@ static struct rig sim = { .start = start_sim, .keys = ONE_DISK },
 		  qemu = { .start = start_qemu, .keys = ONE_DISK },
 		  xen = { .start = start_xen, .keys = ON_XEN ONE_DISK };
 
-#define ON(rig, test) \
-	{ \
-#test " on " #rig, test, rig_open, rig_close, &(rig) \
-	}
-#define ON_ALL(test) ON(sim, test), ON(qemu, test), ON(xen, test)
+#define ON(rig, test) { #test " on " #rig, test, rig_open, rig_close, &(rig) }
+#define ON_ALL(test)  ON(sim, test), ON(qemu, test), ON(xen, test)
 
 int main(void)
 {

@@ -25,6 +25,7 @@ static int inspect(const char *change, struct host_pci *d, struct err *ret_err)
 	int r;
 
 	buf_printf(&script, "set -e; cd '%s'; %s%s", dir, setup, change);
+	/* NOLINTNEXTLINE(bugprone-command-processor): the script is the test's own */
 	assert_int_equal(system(buf_cstr(&script)), 0);
 	r = host_pci_inspect(dir, d, ret_err);
 	kit_rmdir(dir);

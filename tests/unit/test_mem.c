@@ -99,12 +99,50 @@ static void test_overflow_aborts(void **state)
 	assert_int_equal(WTERMSIG(status), SIGABRT);
 }
 
+struct variant {
+	int kind;
+	union {
+		char small;
+		unsigned char large[200];
+	};
+};
+
+[[gnu::noipa]] static void soil_stack(void)
+{
+	volatile unsigned char junk[4096];
+
+	for (size_t i = 0; i < sizeof(junk); i++)
+		junk[i] = 0xa5;
+}
+
+[[gnu::noipa]] static void assert_zeroed(const struct variant *v)
+{
+	for (size_t i = 0; i < sizeof(v->large); i++)
+		assert_int_equal(v->large[i], 0);
+}
+
+[[gnu::noipa]] static void initialize_first_member(void)
+{
+	struct variant v = { 0, { 0 } };
+
+	assert_zeroed(&v);
+}
+
+/* C promises only the first member. The Makefile's ZERO_INIT promises the rest. */
+static void test_an_initializer_zeroes_a_whole_union(void **state)
+{
+	(void)state;
+	soil_stack();
+	initialize_first_member();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_new_is_zeroed), cmocka_unit_test(test_size_zero),
 		cmocka_unit_test(test_copies),	      cmocka_unit_test(test_take_ptr),
 		cmocka_unit_test(test_strcpy),	      cmocka_unit_test(test_overflow_aborts),
+		cmocka_unit_test(test_an_initializer_zeroes_a_whole_union),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

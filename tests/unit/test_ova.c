@@ -35,6 +35,7 @@ static char *pack(const char *dir, const char *options, const char *then)
 		   " && rm -f $d && truncate -s 1M $d && printf x >>$d && "
 		   "truncate -s 2M $d && tar %s -cf a.ova $d a.ovf && %s",
 		   dir, options, then);
+	/* NOLINTNEXTLINE(bugprone-command-processor): the script is the test's own */
 	assert_int_equal(system(script.data), 0);
 	return kit_path(dir, "a.ova");
 }

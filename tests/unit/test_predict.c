@@ -9,7 +9,7 @@
 #define SETUP_MS 200
 #define SCAN_MS  75 /* of 500 MiB */
 
-#define assert_about(us, ms) assert_in_range((us) / US_PER_MS, (ms)*97 / 100, (ms)*103 / 100)
+#define assert_about(us, ms) assert_in_range((us) / US_PER_MS, (ms) * 97 / 100, (ms) * 103 / 100)
 
 struct told {
 	struct prediction ends;

@@ -19,7 +19,7 @@
 /* The world's own checks walk over everything, so only steps below the wrapped functions count. */
 static size_t all_steps, steps;
 
-#define WRAP(name) __typeof__(name) __real_##name, __wrap_##name
+#define WRAP(name) typeof(name) __real_##name, __wrap_##name
 WRAP(map_next);
 WRAP(model_apply);
 WRAP(ha_step);

@@ -2,8 +2,8 @@
  * Verbs with several guests: all orders go out before the first wait. */
 #include "canned.h"
 
-#define LIST       ANSWER("guest.list", "[{\"name\":\"db\"},{\"name\":\"web1\"},{\"name\":\"web2\"}]")
-#define ORDERED    ANSWER("guest.start", "{\"index\":5}")
+#define LIST    ANSWER("guest.list", "[{\"name\":\"db\"},{\"name\":\"web1\"},{\"name\":\"web2\"}]")
+#define ORDERED ANSWER("guest.start", "{\"index\":5}")
 #define RUNS(name) ANSWER("guest.show", "{\"name\":\"" name "\",\"state\":\"running\"}")
 
 static void test_orders_go_out_first_and_once(void **state)

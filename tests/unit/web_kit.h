@@ -218,7 +218,7 @@ static inline void restart_agent(void)
 static inline int web_setup(void **state)
 {
 	setup(state);
-	web = (__typeof__(web)){ .f = *state, .directory = kit_mkdir(), .from = "192.0.2.77" };
+	web = (typeof(web)){ .f = *state, .directory = kit_mkdir(), .from = "192.0.2.77" };
 	web.file = kit_path(web.directory, "certificate.json");
 	web.m = web.f->engine.model;
 	web.m->level = USER_LEVEL;

@@ -6,7 +6,6 @@
 #include "cli/cli.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct event_filter {

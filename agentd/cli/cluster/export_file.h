@@ -13,7 +13,6 @@
 #include "base/err.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define EXPORT_VERSION	  1

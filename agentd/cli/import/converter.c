@@ -24,7 +24,7 @@ struct listener {
 	bool has_error;
 };
 
-static _Noreturn void become_converter(const char *const *argv, int line)
+[[noreturn]] static void become_converter(const char *const *argv, int line)
 {
 	sigset_t none;
 

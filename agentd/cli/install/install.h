@@ -71,7 +71,7 @@ void install_await_address(struct install *in, struct reply *shown);
 void install_tell_login(struct install *in, const json_t *guest);
 
 #define install_error(in, code, fmt, ...) \
-	cli_error((in)->cli, code, "%s: " fmt, (in)->command, ##__VA_ARGS__)
+	cli_error((in)->cli, code, "%s: " fmt, (in)->command __VA_OPT__(, ) __VA_ARGS__)
 /* Tells @err, about @what if that is not NULL. -EINVAL is a fault of usage. */
 int install_fail(struct install *in, const char *what, const struct err *err);
 /* One line of progress; with --json it goes to the standard error. */

@@ -119,7 +119,7 @@ static int file_in_memory(const char *text)
 									    : -1;
 }
 
-static __attribute__((noreturn)) void exec_program(const struct supervisor *s, int out)
+[[noreturn]] static void exec_program(const struct supervisor *s, int out)
 {
 	const json_t *data = json_object_get(s->input, "data");
 	const char *program = cli_str(s->input, "program");
@@ -131,10 +131,10 @@ static __attribute__((noreturn)) void exec_program(const struct supervisor *s, i
 	setpgid(0, 0);
 	dup2(out, STDOUT_FILENO);
 	dup2(out, STDERR_FILENO);
-	dup2(file_in_memory(json_dumps(data, JSON_COMPACT)), STDIN_FILENO);
 	give_way();
 	/* Only its owner can open a pipe again, as >/dev/stderr does. */
-	if (fchown(out, s->account->pw_uid, s->account->pw_gid) == 0 && become(s->account) &&
+	if (dup2(file_in_memory(json_dumps(data, JSON_COMPACT)), STDIN_FILENO) == STDIN_FILENO &&
+	    fchown(out, s->account->pw_uid, s->account->pw_gid) == 0 && become(s->account) &&
 	    chdir(s->directory) == 0) {
 		set_environment(s);
 		fexecve(file_in_memory(program), (char *[]){ (char *)cli_str(data, "job"), NULL },

@@ -6,7 +6,6 @@
 
 #include "base/buf.h"
 
-#include <stdbool.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 

@@ -26,8 +26,8 @@
 #define BUILDING_SITE "/dev/shm" /* any directory from which the jail needs nothing */
 #define REQUEST       "/request"
 #define SCRATCH       "/var/tmp"
-#define FIRST_UID     0x70000000 /* systemd assigns none of the next 2^22, one for each process id */
-#define NICENESS      19
+#define FIRST_UID 0x70000000 /* systemd assigns none of the next 2^22, one for each process id */
+#define NICENESS  19
 #define PROCESSES_MAX 64
 #define READ_ONLY     (MS_RDONLY | MS_NOSUID | MS_NODEV)
 

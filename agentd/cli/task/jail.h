@@ -7,7 +7,6 @@
 #include "base/err.h"
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 struct jail_conf {

@@ -119,7 +119,7 @@ static void on_samples(struct recorder *r, uint32_t node, struct wire *w)
 
 static void on_message(void *ctx, uint32_t node, const void *data, size_t len)
 {
-	static void (*const handlers[])(struct recorder * r, uint32_t node, struct wire * w) = {
+	static void (*const handlers[])(struct recorder *r, uint32_t node, struct wire *w) = {
 		[SIDE_HISTORY_SAMPLES] = on_samples,
 		[SIDE_HISTORY_PULL] = catch_up_on_pull,
 		[SIDE_HISTORY_FRAMES] = catch_up_on_frames,

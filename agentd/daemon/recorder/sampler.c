@@ -12,7 +12,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#define START_US    (2 * US_PER_S) /* the agent has adopted its guests and joined the group by then */
+#define START_US (2 * US_PER_S) /* the agent has adopted its guests and joined the group by then */
 #define SPACING_US  (100 * US_PER_MS)
 #define VISIT_TRIES 3 /* `top` may be visiting the guest just then */
 

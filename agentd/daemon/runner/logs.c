@@ -11,7 +11,7 @@
 #define READERS_MAX 8
 #define READ_US     (10 * US_PER_S)
 
-_Static_assert(PROTO_LOG_PART <= SIDE_CALL_BYTES, "a part is one answer");
+static_assert(PROTO_LOG_PART <= SIDE_CALL_BYTES, "a part is one answer");
 
 struct log_reader {
 	struct runner *runner;

@@ -7,7 +7,6 @@
 #include "base/err.h"
 
 #include <libxml/tree.h>
-#include <stdbool.h>
 
 /* Both return 0 or -errno. An error never quotes the file, which may hold passwords. */
 int xml_read_file(const char *path, size_t max_mib, struct buf *out, struct err *ret_err);

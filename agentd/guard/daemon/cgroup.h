@@ -3,7 +3,6 @@
 #ifndef DOMUS_GUARDD_CGROUP_H
 #define DOMUS_GUARDD_CGROUP_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 bool cgroup_set_frozen(const char *cgroup, bool frozen);

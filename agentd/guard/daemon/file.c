@@ -46,7 +46,7 @@ bool file_write(const char *path, const char *text)
 bool file_each_name(const char *path, file_each_fn *fn, void *ctx)
 {
 	int fd = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	_Alignas(struct dirent64) char piece[4096];
+	alignas(struct dirent64) char piece[4096];
 	const struct dirent64 *entry;
 	bool all = true;
 	ssize_t n;

@@ -3,8 +3,6 @@
 #ifndef DOMUS_GUARDD_FILE_H
 #define DOMUS_GUARDD_FILE_H
 
-#include <stdbool.h>
-
 struct file_text {
 	char text[2048];
 };

@@ -3,7 +3,6 @@
 #ifndef DOMUS_GUARDD_MONITOR_H
 #define DOMUS_GUARDD_MONITOR_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 enum monitor_stage {

@@ -59,7 +59,7 @@ static bool end_one(struct nlmsghdr *m, orphans_ours_fn *ours, void *ctx)
 static bool end_family(uint8_t family, orphans_ours_fn *ours, void *ctx)
 {
 	int fd = ask(SOCK_DIAG_BY_FAMILY, NLM_F_DUMP, family, (struct inet_diag_sockid){ 0 });
-	_Alignas(struct nlmsghdr) char piece[8192];
+	alignas(struct nlmsghdr) char piece[8192];
 	bool all = true, whole = false;
 	ssize_t n;
 

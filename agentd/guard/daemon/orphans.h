@@ -4,7 +4,6 @@
 #ifndef DOMUS_GUARDD_ORPHANS_H
 #define DOMUS_GUARDD_ORPHANS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* @cgroup is the inode of the cgroup in which the connection was made; @port is the far one. */

@@ -3,8 +3,6 @@
 #ifndef DOMUS_GUARDD_SERVE_H
 #define DOMUS_GUARDD_SERVE_H
 
-#include <stdbool.h>
-
 struct serve_conf {
 	const char *run_dir, *cgroup, *watchdog;
 	int memory;          /* the file in which a successor finds the state */

@@ -2,8 +2,6 @@
  * Finds secrets by their values, their keys and their forms. */
 #include "redact.h"
 
-#include <stdbool.h>
-
 #define DISTINCT_BYTES 8 /* a shorter text also occurs by chance */
 #define SECRET_WORD \
 	"(?:passw(?:or)?d|passphrase|secret|community|credentials|(?:api|access|private)[-_]?key)"

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Builds the console for domus-webd: bundle.py OPENAPI.JSON NODE_LIBS NOVNC DIRECTORY.
 
-DIRECTORY gets each file, plain and gzipped, and files.inc, which lists them for serve/files.c.
+DIRECTORY gets each file, plain and gzipped, and files.inc, which embeds them in serve/files.c.
 """
 
 from __future__ import annotations
@@ -48,11 +48,14 @@ def write_index(site: Path) -> None:
 
 def write_list(site: Path, target: Path) -> None:
     """index.html is the first."""
-    rows = []
+    arrays, rows = [], []
     for number, path in enumerate([site / "index.html", *sorted(site.glob("assets/*"))]):
         Path(f"{path}.gz").write_bytes(gzip.compress(path.read_bytes(), mtime=0))
-        rows.append(f'CONSOLE_FILE(file{number}, "/{path.relative_to(site)}", "{TYPES[path.suffix]}")\n')
-    target.write_text("".join(rows))
+        forms = {f"plain{number}": path, f"gzip{number}": Path(f"{path}.gz")}
+        arrays += [f'static const unsigned char {name}[] = {{\n#embed "{file.relative_to(target.parent)}"\n}};\n' for name, file in forms.items()]
+        spans = ", ".join(f"{{ {name}, sizeof({name}) }}" for name in forms)
+        rows.append(f'\t{{ "/{path.relative_to(site)}", "{TYPES[path.suffix]}", {spans} }},\n')
+    target.write_text("".join([*arrays, "static const struct file files[] = {\n", *rows, "};\n"]))
 
 
 def main(description: Path, libraries: Path, novnc: Path, out: Path) -> None:

@@ -5,7 +5,6 @@
 #define DOMUS_REST_HEADERS_H
 
 #include <netinet/in.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #define SECRET_SIZE 96

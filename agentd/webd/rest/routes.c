@@ -8,9 +8,7 @@
 #include <string.h>
 
 #define PARAM(name, type, use, required, separator, ...) \
-	{ \
-		name, type, use, required, separator, 0, INT64_MAX, "" __VA_ARGS__ \
-	}
+	{ name, type, use, required, separator, 0, INT64_MAX, "" __VA_ARGS__ }
 
 /* How route_list.h writes a row. The last argument of a parameter, its help, is optional. */
 #define TAKES(...)               .own = ((const struct route_param[]){ __VA_ARGS__, { 0 } })
@@ -28,15 +26,15 @@
 #define WAITS                 .waits = true
 
 /* Those that several routes have. */
-#define A_GUEST          ARG(NAME, name, "of the guest")
-#define A_NODE           ARG(NODE, node)
-#define A_TEMPLATE       ARG(NAME, template)
-#define A_VOLUME         ARG(NAME, pool), PARAM("name", VALUE_NAME, USE_SUFFIX, true, '/', "of the volume")
-#define VERSION          PARAM("version", VALUE_NUMBER, USE_SUFFIX, false, '@')
-#define SNAPSHOT         ARG(NAME, snapshot)
-#define NEW_NAME         ARG(NAME, to, "the new name")
-#define NEW_POOL         OPTION(NAME, pool, "for new volumes")
-#define FORMAT           OPTION(NAME, format, "raw or qcow2")
+#define A_GUEST    ARG(NAME, name, "of the guest")
+#define A_NODE     ARG(NODE, node)
+#define A_TEMPLATE ARG(NAME, template)
+#define A_VOLUME ARG(NAME, pool), PARAM("name", VALUE_NAME, USE_SUFFIX, true, '/', "of the volume")
+#define VERSION  PARAM("version", VALUE_NUMBER, USE_SUFFIX, false, '@')
+#define SNAPSHOT ARG(NAME, snapshot)
+#define NEW_NAME ARG(NAME, to, "the new name")
+#define NEW_POOL OPTION(NAME, pool, "for new volumes")
+#define FORMAT   OPTION(NAME, format, "raw or qcow2")
 #define REPOSITORY(name) OPTION(NAME, name, "a repository")
 #define CHANGES          FLAG(later), FLAG(force)
 #define DEFINITION       ARG(OBJECT, definition, "see domus-guest(5)")
@@ -62,13 +60,9 @@ static const struct route_param
 			"fail unless a majority confirms that the answer is up to date");
 
 #define REQUIRED(type, name, field, min, max) \
-	{ \
-		name, VALUE_##type, USE_METHOD, true, 0, min, max, "" \
-	}
+	{ name, VALUE_##type, USE_METHOD, true, 0, min, max, "" }
 #define OPTIONAL(type, name, field, min, max) \
-	{ \
-		name, VALUE_##type, USE_METHOD, false, 0, min, max, "" \
-	}
+	{ name, VALUE_##type, USE_METHOD, false, 0, min, max, "" }
 #include "proto/method_params.h"
 #define METHOD(kind, handler, name, role, help, ...) \
 	[METHOD_##kind] = (const struct route_param[]){ __VA_ARGS__ __VA_OPT__(, ){ 0 } },

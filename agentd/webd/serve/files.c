@@ -8,42 +8,32 @@
 	"object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
 #define FOR_EVER "max-age=31536000, immutable" /* an asset's name has its checksum */
 
-#define EMBED(name, path) \
-	extern const char name[], name##_end[]; /* NOLINT(bugprone-macro-parentheses) */ \
-	__asm__(".pushsection .rodata\n" #name ": .incbin \"" path "\"\n" #name \
-		"_end:\n.popsection")
-
-EMBED(description, "openapi.json");
-#define CONSOLE_FILE(name, path, type) \
-	EMBED(name, "console/site" path); \
-	EMBED(name##_gzip, "console/site" path ".gz");
-#include <console/files.inc>
-#undef CONSOLE_FILE
-
 struct bytes {
-	const char *begin, *end;
+	const unsigned char *at;
+	size_t len;
 };
 
-/* The first is the page itself. */
-static const struct file {
+struct file {
 	const char *path, *type;
 	struct bytes plain, gzip;
-} files[] = {
-#define CONSOLE_FILE(name, path, type) \
-	{ path, type, { name, name##_end }, { name##_gzip, name##_gzip_end } },
-#include <console/files.inc>
 };
+
+static const unsigned char description[] = {
+#embed "openapi.json"
+};
+
+/* Defines files[]. The first is the page itself. */
+#include <console/files.inc>
 
 static struct MHD_Response *response_of(struct bytes b)
 {
-	return MHD_create_response_from_buffer((size_t)(b.end - b.begin), (void *)b.begin,
-					       MHD_RESPMEM_PERSISTENT);
+	return MHD_create_response_from_buffer(b.len, (void *)b.at, MHD_RESPMEM_PERSISTENT);
 }
 
 void serve_description(struct exchange *x)
 {
 	respond(x, MHD_HTTP_OK, TYPE_JSON,
-		response_of((struct bytes){ description, description_end }));
+		response_of((struct bytes){ description, sizeof(description) }));
 }
 
 /* Only the page knows the paths of its views. A program that mistypes a route still gets 404. */

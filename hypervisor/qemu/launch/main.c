@@ -6,7 +6,6 @@
 #include <fcntl.h>
 #include <libgen.h>
 #include <limits.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -43,7 +42,7 @@ static void join_cgroup(const char *cgroup, const char *weight)
 }
 
 /* QEMU opens the files of its command line as root, and then becomes its user. That user may only read HOME. */
-__attribute__((noreturn)) static void become_qemu(int argc, char **argv, int words, bool newer)
+[[noreturn]] static void become_qemu(int argc, char **argv, int words, bool newer)
 {
 	const char **all = calloc((size_t)argc + 3, sizeof(*all));
 	unsigned user = LAUNCH_USER(getpid());

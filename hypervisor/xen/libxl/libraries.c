@@ -30,6 +30,7 @@ static void find_hotplug(struct real *r)
 {
 	ssize_t len = readlink("/proc/self/exe", r->hotplug, PATH_MAX - sizeof(HOTPLUG_PROGRAM));
 
+	/* NOLINTNEXTLINE(clang-analyzer-security.ArrayBound): readlink keeps to the size */
 	while (len > 0 && r->hotplug[len - 1] != '/')
 		len--;
 	memcpy(r->hotplug + (len > 0 ? len : 0), HOTPLUG_PROGRAM, sizeof(HOTPLUG_PROGRAM));

@@ -9,7 +9,6 @@
 #ifndef DOMUS_STORAGE_BACKUP_WRITER_BLOCK_SUMS_H
 #define DOMUS_STORAGE_BACKUP_WRITER_BLOCK_SUMS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -6,7 +6,6 @@
 #ifndef DOMUS_STORAGE_BACKUP_WRITER_QCOW2_WRITER_H
 #define DOMUS_STORAGE_BACKUP_WRITER_QCOW2_WRITER_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

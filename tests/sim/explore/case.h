@@ -6,8 +6,6 @@
 #include "must.h"
 #include "script.h"
 
-#include <stdbool.h>
-
 /*
  *	What the case shows, in one sentence.
  *

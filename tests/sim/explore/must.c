@@ -2,7 +2,6 @@
  * What a case must show. */
 #include "must.h"
 
-#include <stdbool.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -5,8 +5,6 @@
 
 #include "script.h"
 
-#include <stdbool.h>
-
 typedef bool shrink_fails_fn(void *ctx, const struct script *script);
 
 /*

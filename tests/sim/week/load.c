@@ -238,7 +238,7 @@ static void read_trace(struct play *p)
 {
 	int32_t slots;
 
-	if (fread(&p->head, sizeof(p->head), 1, stdin) != 1)
+	if (fread(&p->head, sizeof(p->head), 1, stdin) != 1 || p->head.hosts < 1)
 		exit(2);
 	slots = p->head.minutes / LOAD_SLOT_MIN;
 	p->memory_mib = read_numbers((size_t)p->head.guests);

@@ -99,7 +99,7 @@ static void set_clocks(struct world *w, int64_t ahead_us)
 /* An entry makes the leader look at the clock. Then one fault hits, mostly the leader. */
 static void strike_when_due(struct world *w, int64_t due_us, int64_t *ahead_us)
 {
-	static void (*const faults[])(struct world * w, uint32_t node) = {
+	static void (*const faults[])(struct world *w, uint32_t node) = {
 		world_crash,      world_agent_kill, world_suspend, world_disconnect,
 		world_token_loss, cut_off,          crash_all,
 	};

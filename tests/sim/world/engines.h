@@ -3,7 +3,6 @@
 #ifndef DOMUS_TESTS_ENGINES_H
 #define DOMUS_TESTS_ENGINES_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 struct world_node;

@@ -9,8 +9,6 @@
 #include "sim/sim.h"
 #include "storage/sim.h"
 
-#include <stdbool.h>
-
 TABLE_DECLARE(storage_op, enum storage_op);
 
 #define WORLD_NODES_MAX 8

@@ -6,8 +6,6 @@
 #include "base/buf.h"
 #include "media/login.h"
 
-#include <stdbool.h>
-
 enum answers_kind {
 	ANSWERS_PRESEED,
 	ANSWERS_KICKSTART,

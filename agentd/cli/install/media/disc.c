@@ -17,10 +17,7 @@
 #define GRUB_PACKAGES "grub-common grub-pc-bin grub-efi-amd64-bin xorriso mtools"
 #define RUN(s, packages, ret_err, ...) \
 	scratch_run(s, (const char *const[]){ __VA_ARGS__, NULL }, packages, ret_err)
-#define DEBIAN(folder) \
-	{ \
-		folder "linux", folder "initrd.gz", ANSWERS_PRESEED, NULL \
-	}
+#define DEBIAN(folder) { folder "linux", folder "initrd.gz", ANSWERS_PRESEED, NULL }
 
 static const struct disc_layout layouts[] = {
 	{ "install.amd/vmlinuz", "install.amd/initrd.gz", ANSWERS_PRESEED, NULL },

@@ -5,8 +5,6 @@
 
 #include "base/err.h"
 
-#include <stdbool.h>
-
 struct iso {
 	bool bios, uefi; /* its boot catalogue has an entry for that firmware */
 	char mark[13];   /* hex digits of a sum over its first MiB, which holds its size and date */

@@ -63,8 +63,8 @@ int login_set_user(struct login *l, const char *name, struct err *ret_err)
 static const char *hash_password(const char *word, struct crypt_data *room)
 {
 	void *library = dlopen("libcrypt.so.1", RTLD_NOW);
-	__typeof__(crypt_gensalt) *make_salt = library ? dlsym(library, "crypt_gensalt") : NULL;
-	__typeof__(crypt_rn) *make_hash = library ? dlsym(library, "crypt_rn") : NULL;
+	typeof(crypt_gensalt) *make_salt = library ? dlsym(library, "crypt_gensalt") : NULL;
+	typeof(crypt_rn) *make_hash = library ? dlsym(library, "crypt_rn") : NULL;
 	const char *salt = make_salt ? make_salt("$6$", ROUNDS, NULL, 0) : NULL;
 
 	return salt && make_hash ? make_hash(word, salt, room, sizeof(*room)) : NULL;

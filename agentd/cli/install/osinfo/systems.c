@@ -11,7 +11,6 @@
 #define __lsan_disable()
 #define __lsan_enable()
 #endif
-#include <stdbool.h>
 #include <string.h>
 
 #define ARCH "x86_64"
