@@ -110,7 +110,7 @@ bool st_doubt[(MAXV + 1) * 3];
 byte soft[3];				/* 1 + what of the old log stays if we die now; 0: all is durable */
 #endif
 
-hidden byte i, j, b, v, t, d;
+hidden byte i, j, b, v, tmp, d;
 
 inline commit_upto(n, vw, x) {
 	i = 0;
@@ -283,25 +283,25 @@ inline caught_up(n, at) {
 }
 
 #ifdef HOLES
-/* t: so many entries stay when the view has ended; of this term only what it has acknowledged itself. */
+/* tmp: so many entries stay when the view has ended; of this term only what it has acknowledged itself. */
 inline find_sure(n) {
-	t = base_len[view[n]];
+	tmp = base_len[view[n]];
 	j = base_len[view[n]];
 	do
-	:: j < last[n] -> if :: IN(ACKS(view[n], j), n) -> t = j + 1 :: else -> skip fi; j++
+	:: j < last[n] -> if :: IN(ACKS(view[n], j), n) -> tmp = j + 1 :: else -> skip fi; j++
 	:: else -> break
 	od
 #ifdef CUT_OWN
 	;
-	t = base_len[view[n]]
+	tmp = base_len[view[n]]
 #endif
 #ifdef UNSURE
 	;
-	t = last[n]
+	tmp = last[n]
 #endif
 #ifdef SNAPSHOT
 	;
-	if :: t < installed[n] -> t = installed[n] :: else -> skip fi
+	if :: tmp < installed[n] -> tmp = installed[n] :: else -> skip fi
 #endif
 }
 #endif
@@ -347,14 +347,14 @@ inline settle_doubt(vw) {
 
 /* What the view's members know to be committed, of the server's log. */
 inline committed_here(n) {
-	t = 0;
+	tmp = 0;
 	j = 0;
 	do
 	:: j < last[b] ->
 #ifndef SNAP_TAIL
-		if :: CNT(ACKS(view[n], j)) >= 2 -> t = j + 1 :: else -> skip fi;
+		if :: CNT(ACKS(view[n], j)) >= 2 -> tmp = j + 1 :: else -> skip fi;
 #else
-		t = j + 1;
+		tmp = j + 1;
 #endif
 		j++
 	:: else -> break
@@ -412,7 +412,7 @@ inline node(n) {
 	:: d_step {
 		view[n] > 0 && follows[n] ->
 		find_sure(n);
-		cut(n, t);
+		cut(n, tmp);
 		if :: durable[n] < last[n] -> last[n] = durable[n]; cut(n, durable[n]) :: else -> skip fi;
 		leave(n)
 	   }
@@ -450,18 +450,18 @@ inline node(n) {
 		v = view[n];
 		if
 		:: vt[v] == 0 ->
-			t = 0; i = 0;
+			tmp = 0; i = 0;
 			do
 			:: i < 3 ->
 				if
-				:: IN(spoke[v], i) && st_prom[v * 3 + i] > t -> t = st_prom[v * 3 + i]
+				:: IN(spoke[v], i) && st_prom[v * 3 + i] > tmp -> tmp = st_prom[v * 3 + i]
 				:: else -> skip
 				fi;
 				st_prom[v * 3 + i] = 0;
 				i++
 			:: else -> break
 			od;
-			vt[v] = t + 1
+			vt[v] = tmp + 1
 		:: else -> skip
 		fi;
 		if
@@ -577,7 +577,7 @@ inline node(n) {
 		first_difference(n);
 		committed_here(n);
 		if
-		:: t > d ->
+		:: tmp > d ->
 			bind(n);
 #ifdef SNAP_EARLY
 			soft[n] = d + 1;
@@ -585,10 +585,10 @@ inline node(n) {
 			cut(n, d);
 			j = d;
 			do
-			:: j < t -> LG(n, j) = LG(b, j); j++
+			:: j < tmp -> LG(n, j) = LG(b, j); j++
 			:: else -> break
 			od;
-			last[n] = t; durable[n] = t; installed[n] = t
+			last[n] = tmp; durable[n] = tmp; installed[n] = tmp
 		:: else -> skip
 		fi
 	   }

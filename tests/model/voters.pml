@@ -135,7 +135,7 @@ bool st_half[(MAXV + 1) * 3];		/* pair and continuous */
 short com[L];				/* ghost: committed entries */
 byte ncl, nrec, nfence, crashes, boots;
 
-hidden byte i, j, b, v, t, d, r, h, o;
+hidden byte i, j, b, v, tmp, d, r, h, o;
 hidden byte yes;
 
 inline commit_upto(n, vw, x) {
@@ -221,9 +221,9 @@ inline cut(n, from) {
 /* What was not handed to the disk is dropped. */
 inline enter(n, vw) {
 	leave(n);
-	t = durable[n];
-	if :: known[n] > t -> t = known[n] :: else -> skip fi;
-	cut(n, t);
+	tmp = durable[n];
+	if :: known[n] > tmp -> tmp = known[n] :: else -> skip fi;
+	cut(n, tmp);
 	durable[n] = last[n];
 	view[n] = vw; lastv[n] = vw
 }
@@ -434,14 +434,14 @@ inline node(n) {
 		find_half(v, r);
 		if
 		:: vt[v] == 0 && (MAJORITY(r, spoke[v]) || h < 3) ->
-			t = 0; i = 0;
+			tmp = 0; i = 0;
 			do
 			:: i < 3 ->
-				if :: IN(spoke[v], i) && st_prom[v * 3 + i] > t -> t = st_prom[v * 3 + i] :: else -> skip fi;
+				if :: IN(spoke[v], i) && st_prom[v * 3 + i] > tmp -> tmp = st_prom[v * 3 + i] :: else -> skip fi;
 				i++
 			:: else -> break
 			od;
-			vt[v] = t + 1
+			vt[v] = tmp + 1
 		:: else -> skip
 		fi;
 		if
@@ -586,18 +586,18 @@ inline node(n) {
 	/* The switch acts, and says so to whoever still waits in that view. */
 	:: d_step {
 		n < 2 && ask[n] > 0 ->
-		t = ask[n];
+		tmp = ask[n];
 		ask[n] = 0;
 		o = 1 - n;
 		if :: on[o] -> die(o) :: else -> skip fi;
 		if
-		:: t != ORPHAN && view[n] == t -> proof[t] = true
+		:: tmp != ORPHAN && view[n] == tmp -> proof[tmp] = true
 		:: else -> skip
 		fi;
 #ifdef OLD_PROOF
-		if :: t != ORPHAN -> old[n] = true :: else -> skip fi;
+		if :: tmp != ORPHAN -> old[n] = true :: else -> skip fi;
 #endif
-		t = 0
+		tmp = 0
 	   }
 	/* Half has the right to the guest: its OPEN is committed. */
 	:: d_step {
