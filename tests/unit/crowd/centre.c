@@ -70,10 +70,8 @@ static void add_guest(struct model *m, uint32_t number, uint64_t mean, uint64_t 
 
 static void add_rule(struct rules *r, uint32_t service, uint64_t *seed)
 {
-	const char *all = NAME("s%04u-*", service, 0);
-	struct name guests;
+	struct name guests = name_of("s%04u-*", service, 0);
 
-	STRCPY(guests.text, all);
 	switch (crowd_random(seed, 20)) {
 	case 0 ... 4: crowd_members(r, RULE_APART, guests.text, "node", 0); break;
 	case 5 ... 7: crowd_members(r, RULE_APART, guests.text, "rack", 20); break;
