@@ -4,10 +4,10 @@
 from __future__ import annotations
 
 import os
-import shutil
 import subprocess
 from pathlib import Path
 
+from guestfskit import lend_package_database
 from labcore import SOURCE
 from labkit import wait_for
 from webkit import Web
@@ -53,8 +53,7 @@ def populate(web: Web) -> None:
 
 
 def allow_backup_files(web: Web) -> None:
-    """libguestfs makes its small system of the host's packages, whose database a lab node does not see."""
-    shutil.copytree("/var/lib/dpkg", web.cluster.node("n1").folder / "lib/dpkg", ignore=shutil.ignore_patterns("*.md5sums", "*.symbols"))
+    lend_package_database(web.cluster.node("n1"))
 
 
 def make_history(web: Web) -> None:

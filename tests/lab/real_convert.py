@@ -6,6 +6,7 @@ from pathlib import Path
 
 import debroot
 from clusterkit import Cluster
+from guestfskit import lend_package_database
 from installkit import BOOT_S, cloud_image
 from labkit import wait_for
 
@@ -53,7 +54,7 @@ def test_a_guest_of_vmware_boots_from_virtio(make_lab, build: Path) -> None:
     cluster = Cluster(make_lab(1))
     cluster.form()
     srv = cluster.lab.folder / "srv"
-    shutil.copytree("/var/lib/dpkg", cluster.node("n1").folder / "lib/dpkg")       # for libguestfs
+    lend_package_database(cluster.node("n1"))
     shutil.copy(image, srv)
     (srv / "data-flat.vmdk").write_bytes(bytes(1 << 20))
     (srv / "old.vmx").write_text(VMX)

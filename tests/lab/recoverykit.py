@@ -10,6 +10,7 @@ from pathlib import Path
 
 from clusterkit import Cluster
 from datakit import Disks, bare_guest
+from guestfskit import make_appliance
 from labkit import wait_for
 
 PASSPHRASE = "correct horse battery"
@@ -29,11 +30,8 @@ def install_guestfish() -> None:
 
 
 def build_appliance(cluster: Cluster) -> None:
-    """libguestfs makes its small system of the host's packages, whose database a lab node does not see."""
     install_guestfish()
-    appliance = cluster.lab.folder / "appliance"
-    subprocess.run(["supermin", "--build", "--copy-kernel", "-f", "ext2", "-o", appliance, *Path("/usr/lib").glob("*/guestfs/supermin.d")], check=True)
-    (appliance / "README.fixed").touch()
+    make_appliance(cluster.lab.folder / "appliance")
 
 
 def create_repository(cluster: Cluster, name: str = "nas", passphrase: bool = True) -> Path:
