@@ -25,7 +25,7 @@
 #define ADDRESS "10.77.0.101"
 
 struct record {
-	char magic[8];
+	[[gnu::nonstring]] char magic[8];
 	uint64_t count, boot;
 	uint64_t foreign; /* how often another writer was seen, over all boots */
 	uint64_t errors;  /* of the disk, likewise */
