@@ -62,7 +62,7 @@ LANGUAGE := -std=gnu23 -D_GNU_SOURCE
 # clang, which builds the fuzzer, clears all of it and has no such flag.
 ZERO_INIT := $(if $(findstring clang,$(CC)),,-fzero-init-padding-bits=all)
 BASE_CFLAGS := $(LANGUAGE) $(ZERO_INIT) $(WARNINGS)
-STRICT_CFLAGS := $(BASE_CFLAGS) -fstack-protector-strong -pthread $(SANITIZE)
+STRICT_CFLAGS := $(BASE_CFLAGS) -fPIE -fstack-protector-strong -pthread $(SANITIZE)
 COMPILER := $(B)/stamp/compiler
 Q := $(if $(V),,@)
 
@@ -150,7 +150,7 @@ all: $(PROGRAMS:%=$(B)/bin/%)
 $(COMPILER): FORCE
 	@mkdir -p $(@D)
 	@version=$$(printf '#if __GNUC__ >= 16 || __clang_major__ >= 22\n__VERSION__\n#endif\n' | $(CC) -E -P -x c - | grep .) || \
-		{ echo "Domus needs GCC 16 or later, and $(CC) is not; name one with CC=PROGRAM" >&2; exit 1; }; \
+		{ echo "Domus needs GCC 16 or later, and $(CC) is older or missing; name one with CC=PROGRAM" >&2; exit 1; }; \
 		echo "$$version" | cmp -s - $@ || echo "$$version" >$@
 
 # A dependency file names its object by $(B), since BUILD may be relative in one run and absolute in the next.
@@ -202,7 +202,8 @@ $(ROOMS:%=$(B)/lib/%.a):
 	@rm -f $@
 	$(Q)$(AR) rcs $@ $(filter %.o,$^)
 
-link = $(CC) $(SANITIZE) -pthread $(LDFLAGS) -o $@ $(filter %.o,$^) -Wl,--as-needed \
+# Only a distribution's GCC is sure to have these as defaults. Packages of debug symbols need the build ID.
+link = $(CC) -pie -Wl,--build-id $(SANITIZE) -pthread $(LDFLAGS) -o $@ $(filter %.o,$^) -Wl,--as-needed \
 	-Wl,--start-group $(filter %.a,$^) -Wl,--end-group \
 	$(call pkg_libs,$(call pkgs_of,$(LINK))) $(foreach r,$(call closure,$(LINK)),$($r.libs))
 

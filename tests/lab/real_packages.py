@@ -85,6 +85,7 @@ def test_from_installation_over_a_guest_to_purge(place, build):
         (root / old).write_text("of make install")
     sh(place, "apt-get install -y domus-agent domus-web; getent group domus; test -s /etc/pam.d/domus", online=True)
     assert sh(place, "domus --version; domus-agentd --version").split()[1::2] == [debroot.version(place / "deb")] * 2
+    assert "Build ID" in run("readelf", "--notes", root / "usr/sbin/domus-agentd")
     assert [page.name for page in root.glob("usr/share/man/man8/domus.8*")] == ["domus.8.gz"]
     assert not list(root.glob("etc/systemd/system/*/domus*"))
 
