@@ -21,7 +21,7 @@ that it has in Pacemaker.
 The first start defines the guest from *config*, with Pacemaker as its manager. A guest that already exists in Domus needs *domus guest manage* _GUEST_ *pacemaker*
 before its resource is created. To return a running guest to Domus, run *domus guest manage* _GUEST_ *domus*, then delete the resource.
 
-A start fails if *config* would swap a writable disk for an older volume, as after *domus backup restore --pool*. Correct the file, or detach the present disk
+A start fails if a changed *config* would swap a writable disk for an older or a restored volume, as after *domus backup restore --pool*. Correct the file, or detach the present disk
 with *domus guest disk remove --force*.
 
 # PARAMETERS

@@ -75,38 +75,54 @@ void guest_keep_sum(struct guest *g, uint32_t sum)
 	vec_push(&g->sums, sum);
 }
 
-/* The volume of @disk, if it is writable and @other does not have it. */
-static const struct volume *unless_in(const struct model *m, const struct guest_volume *disk,
-				      const struct guest *other)
+/* A restore attaches its volumes itself, so one that only a file names was detached again. */
+static bool is_outdated(const struct volume *v, const struct volume *present)
 {
-	if (disk->readonly || guest_has_volume(other, disk->pool, disk->name))
-		return NULL;
-	return model_volume(m, disk->pool, disk->name);
+	bool is_restored = v->made_from[0] && strcmp(v->made_from, "volume") != 0 &&
+			   strcmp(v->made_from, "image") != 0;
+
+	return !v->medium && (is_restored || v->created < present->created);
 }
 
-/* After a restore into another pool, a resource's file still names the disk from before it.
- * Volumes have no age before level 9, so agents of all levels agree on this. */
-static int check_no_older_disk(const struct model *m, const struct guest *g,
-			       const struct guest *wanted, struct err *ret_err)
+/* Whether @wanted may have its new disks in place of @present. */
+static int check_swap(const struct model *m, const struct guest *g, const struct guest *wanted,
+		      const struct volume *present, struct err *ret_err)
 {
-	const struct guest_volume *has, *gets;
+	const struct guest_volume *disk;
 
-	vec_each(has, &g->volumes) {
-		const struct volume *dropped = unless_in(m, has, wanted);
+	vec_each(disk, &wanted->volumes) {
+		const struct volume *v = model_volume(m, disk->pool, disk->name);
 
-		vec_each(gets, &wanted->volumes) {
-			const struct volume *added = unless_in(m, gets, g);
-
-			if (dropped && added && added->created < dropped->created)
-				return err_set(
-					ret_err, -EBUSY,
-					"the file would swap %s/%s for the older %s/%s; fix it, "
-					"or run `domus guest disk remove %s %s/%s --force` first",
-					has->pool, has->name, gets->pool, gets->name, g->name,
-					has->pool, has->name);
-		}
+		if (guest_has_volume(g, disk->pool, disk->name))
+			continue;
+		if (!v)
+			return err_set(ret_err, -ENOENT,
+				       "the file names %s/%s, which does not exist; %s has %s/%s",
+				       disk->pool, disk->name, g->name, present->pool,
+				       present->name);
+		if (is_outdated(v, present))
+			return err_set(ret_err, -EBUSY,
+				       "the file names the outdated disk %s/%s; fix the file, "
+				       "or run `domus guest disk remove %s %s/%s --force` first",
+				       v->pool, v->name, g->name, present->pool, present->name);
 	}
 	return 0;
+}
+
+/* After a restore into another pool, or its undoing, a host's file may name the disk from before. */
+static int check_file(const struct model *m, const struct guest *g, const struct guest *wanted,
+		      struct err *ret_err)
+{
+	const struct guest_volume *disk;
+	int rc = 0;
+
+	vec_each(disk, &g->volumes) {
+		const struct volume *v = model_volume(m, disk->pool, disk->name);
+
+		if (rc == 0 && v && !disk->readonly && !guest_has_volume(wanted, v->pool, v->name))
+			rc = check_swap(m, g, wanted, v, ret_err);
+	}
+	return rc;
 }
 
 int apply_resource_define(struct model *m, const struct command *c, struct err *ret_err)
@@ -123,9 +139,9 @@ int apply_resource_define(struct model *m, const struct command *c, struct err *
 			guest_note(m, g, apply_wanted(m, c, NOTICE(GUEST_DEFINITION_KEPT)));
 		return 0;
 	}
-	if (g && c->guest && check_no_older_disk(m, g, c->guest, ret_err) < 0)
-		return -EBUSY;
-	rc = apply_guest_define(m, c, ret_err);
+	if (g && c->guest && m->level >= 9)
+		rc = check_file(m, g, c->guest, ret_err);
+	rc = rc ?: apply_guest_define(m, c, ret_err);
 	if (rc == 0)
 		model_guest(m, c->guest->name)->manager = MANAGER_PACEMAKER;
 	return rc;

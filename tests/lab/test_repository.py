@@ -91,7 +91,7 @@ def test_a_stale_file_of_a_resource_undoes_no_restore(cluster, nas, name, is_del
     assert is_deleted or "correct the disks in its file" in said
     cluster.ask("guest", "manage", name, "pacemaker")
     refused = refusal(lambda: define(name, memory_mib=32 if is_deleted else 64))
-    assert f"would swap {pool}/{name} for the older default/{name}" in refused.text
+    assert f"the outdated disk default/{name};" in refused.text
     assert disks() == [f"{pool}/{name}"]
 
     define(f"{pool}/{name}", memory_mib=64)
@@ -99,6 +99,14 @@ def test_a_stale_file_of_a_resource_undoes_no_restore(cluster, nas, name, is_del
     cluster.ask(*refused.text.split("`")[1].split()[1:])
     define(name, memory_mib=96)
     assert disks() == [f"default/{name}"]
+
+    # The restore is undone. Another host's file still names its volume, and then the deleted volume.
+    assert f"the outdated disk {pool}/{name};" in refusal(lambda: define(f"{pool}/{name}", memory_mib=128)).text
+    cluster.ask("volume", "delete", f"{pool}/{name}")
+    assert f"does not exist; {name} has default/{name}" in refusal(lambda: define(f"{pool}/{name}", memory_mib=128)).text
+    cluster.ask("volume", "create", f"{name}-new", "1M")
+    define(f"{name}-new")
+    assert disks() == [f"default/{name}-new"]
 
 
 def test_an_id_finds_a_backup_under_a_forgotten_name(cluster, nas):

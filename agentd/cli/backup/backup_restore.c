@@ -211,11 +211,12 @@ static int restore(struct restore *r)
 	_cleanup_(reply_clear) struct reply swapped = { 0 }, volumes = { 0 };
 	made_volumes made = { 0 };
 	int ret = prepare(r, &made);
+	bool may_swap = ret == 0 && r->request;
 
-	if (ret && r->request && r->old.result)
-		cli_say(r->cli, "%s is unchanged", r->name);
-	if (ret == 0 && r->request)
+	if (may_swap)
 		ret = swap(r, &swapped);
+	if ((may_swap ? ret == EXIT_REFUSED : ret != 0) && r->request && r->old.result)
+		cli_say(r->cli, "%s is unchanged", r->name);
 	ret = made_end(r->cli, &made, ret) ?: await_idle(r, swapped.index ?: 1, &volumes);
 	if (ret == 0)
 		print_result(r, volumes.result);

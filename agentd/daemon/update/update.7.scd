@@ -111,7 +111,7 @@ What a script or an operator may notice after an update from an earlier release:
 *apply swaps no disk for an older or empty one*
 	It marks that with !, and changes nothing. Detach the old disk first with *domus guest disk remove*. It also refuses an empty disk for a missing guest that has a backup, and any new disk if the guest's file has that backup's uuid. For a new guest, remove the uuid.
 
-*A resource's file swaps no disk for an older one*
+*A resource's file swaps no disk for an older or a restored one*
 	The start of *ocf:domus:guest* fails instead. Correct the file, or detach the present disk first with *domus guest disk remove --force*.
 
 *A backup after a stop is incremental*
