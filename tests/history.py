@@ -9,8 +9,8 @@ from pathlib import Path
 
 GIT = ("git", "-C", str(Path(__file__).parents[1]))
 LAST_RELEASE = "6b836c10"
-# For make. The releases were built with Debian's compiler, and rely on how it initializes unions.
-COMPILER = "CC=/usr/bin/gcc"
+# The releases were built with Debian's compiler, and rely on how it initializes unions.
+COMPILER = "/usr/bin/gcc"
 
 
 def has(commit: str) -> bool:

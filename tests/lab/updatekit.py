@@ -40,7 +40,7 @@ def released_agent(build: Path, commit: str, *helpers: str) -> Path:
         if not folder.exists():
             history.unpack(commit, folder)
         own = {name: value for name, value in os.environ.items() if name not in ("MAKEFLAGS", "SAN")}
-        subprocess.run(["make", "-s", "-j2", "BUILD=build", history.COMPILER, *targets], cwd=folder, env=own, check=True, stdout=subprocess.DEVNULL)
+        subprocess.run(["make", "-s", "-j2", "BUILD=build", f"CC={history.COMPILER}", *targets], cwd=folder, env=own, check=True, stdout=subprocess.DEVNULL)
     return folder / targets[0]
 
 

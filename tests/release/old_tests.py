@@ -38,6 +38,7 @@ ALONE = {"6b836c10": [
     "tests/lab/test_migrate.py::test_a_client_does_not_notice",     # limits the client's gap to 2 s
     "tests/lab/test_migrate.py::test_a_busy_guest",                 # its clients overload a slow guest
     "tests/lab/test_reach.py::test_top_shows_all_nodes",            # fails if another lab changes the pool's free space
+    "tests/lab/test_failover.py::test_the_owner_crashes[not leader]",   # expects that n1 leads, as in a new cluster
 ]}
 NONE_CHOSEN = 5     # pytest's exit status
 Differences = Mapping[str, Mapping[str, str]]
@@ -73,7 +74,7 @@ def prepare(release: str, build: Path) -> Path:
     shutil.rmtree(tree, ignore_errors=True)
     history.unpack(release, tree)
     shutil.copytree(build / "bin", tree / "build/bin", ignore=shutil.ignore_patterns("lab_node", "fence_lab"))
-    subprocess.run(["make", "-s", "BUILD=build", history.COMPILER, "build/bin/lab_node", "build/bin/fence_lab"], cwd=tree, check=True)
+    subprocess.run(["make", "-s", "BUILD=build", "build/bin/lab_node", "build/bin/fence_lab"], cwd=tree, check=True)
     reword(tree / "tests/lab")
     allow_threads(tree / "tests/lab/conftest.py")
     for name in BOARD:
@@ -129,6 +130,7 @@ def main(arguments: list[str]) -> int:
     if not history.has(release):
         sys.exit(f"the commit {release} is not in this checkout's history")
     os.environ.pop("MAKEFLAGS", None)
+    os.environ["CC"] = history.COMPILER     # also for the release before, which the tests build
     tree, alone = prepare(release, Path(os.environ["BUILD"])), ALONE.get(release, [])
     outcomes = run_tests(tree, [*arguments, *(f"--deselect={test}" for test in alone), "tests/lab"])
     for test in alone:
