@@ -92,6 +92,8 @@ def test_a_stale_file_of_a_resource_undoes_no_restore(cluster, nas, name, is_del
     cluster.ask("guest", "manage", name, "pacemaker")
     refused = refusal(lambda: define(name, memory_mib=32 if is_deleted else 64))
     assert f"the outdated disk default/{name};" in refused.text
+    read_only = [{"volume": name, "readonly": True}]
+    assert f"the outdated disk default/{name};" in refusal(lambda: define(disks=read_only)).text
     assert disks() == [f"{pool}/{name}"]
 
     define(f"{pool}/{name}", memory_mib=64)

@@ -130,6 +130,23 @@ def test_a_restore_refuses_a_start_and_a_rename(cluster, gold):
     assert restore.returncode == 0, errors
 
 
+def test_a_restore_whose_swap_is_refused_changes_nothing(cluster, gold):
+    nas = cluster.lab.folder / "srv/refused"
+    nas.mkdir()
+    cluster.ask("guest", "clone", "gold", "copy")
+    cluster.ask("backup", "create", "copy", "--to", "/srv/refused")
+    before, spec = belongings(cluster), cluster.guest("copy")["spec"]
+    with held(next(nas.rglob("disk1.qcow2"))):
+        restore = begin(cluster.node("n1"), "backup", "restore", "copy")
+        kept = next(name for line in restore.stdout for name in re.findall(r"copy-replaced[-\d]*", line))
+        cluster.ask("volume", "create", kept, "1M")
+    said, errors = restore.communicate(timeout=90)
+    assert restore.returncode == REFUSED and f"default/{kept} is not free" in errors
+    assert "copy is unchanged" in said
+    cluster.ask("volume", "delete", kept)
+    assert (belongings(cluster), cluster.guest("copy")["spec"]) == (before, spec)
+
+
 @pytest.mark.parametrize("way, state", [("ctrl-c", "cancelled"), ("agent", "lost")])
 def test_a_restore_that_is_interrupted_too_late_says_so(cluster, way, state):
     node, name, said = cluster.node("n1"), f"late-{state}", "the backup was already restored"
