@@ -73,13 +73,14 @@ static FILE *open_log(unsigned number, const char *mode)
 	return fopen(name, mode);
 }
 
-static void wrote(void *ctx, uint64_t at, size_t len)
+static int wrote(void *ctx, uint64_t at, size_t len)
 {
 	struct rig *r = ctx;
 
 	if (at <= r->in_order)
 		r->in_order = at + len;
 	file_hasher_wrote(r->hasher, at, len);
+	return 0;
 }
 
 static void begin(struct rig *r, enum disk_source source)

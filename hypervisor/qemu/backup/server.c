@@ -6,6 +6,7 @@
 #include "backup/backups.h"
 #include "backup/file_sums.h"
 #include "backup_writer/nbd_sink.h"
+#include "backup_writer/writeback.h"
 
 #include <fcntl.h>
 #include <signal.h>
@@ -48,15 +49,30 @@ static enum disk_source source_of(const struct keep *k, const json_t *disk)
 	return HAS(disk, "bitmap") ? DISK_CHANGED_BLOCKS : DISK_ALL_BLOCKS;
 }
 
-static void wrote(void *hasher, uint64_t at, size_t len)
+/* What follows the writes to a disk's file. */
+struct followers {
+	struct file_hasher *hasher;
+	struct writeback *writeback;
+};
+
+static void followers_clear(struct followers *f)
 {
-	file_hasher_wrote(hasher, at, len);
+	file_hasher_freep(&f->hasher);
+	writeback_freep(&f->writeback);
 }
 
-static int finish_file(struct file_hasher *hasher, json_t *ret)
+static int wrote(void *followers, uint64_t at, size_t len)
+{
+	struct followers *f = followers;
+
+	file_hasher_wrote(f->hasher, at, len);
+	return writeback_advance(f->writeback, at + len);
+}
+
+static int finish_file(struct followers *f, json_t *ret)
 {
 	struct file_sums sums;
-	int r = file_hasher_finish(hasher, &sums);
+	int r = file_hasher_finish(f->hasher, &sums) ?: writeback_finish(f->writeback);
 
 	return r
 		       ?: json_object_update_new(ret, json_pack("{s:I, s:s, s:s}", "file_bytes",
@@ -68,7 +84,7 @@ static int finish_file(struct file_hasher *hasher, json_t *ret)
 static int write_files(const struct keep *k, const json_t *disk, struct disk_writer_options *o,
 		       int socket, json_t *ret)
 {
-	_cleanup_(file_hasher_freep) struct file_hasher *hasher = NULL;
+	_cleanup_(followers_clear) struct followers f = { 0 };
 	struct disk_writer *w;
 	int r;
 
@@ -76,12 +92,14 @@ static int write_files(const struct keep *k, const json_t *disk, struct disk_wri
 			  0600);
 	if (o->file.fd < 0 || !(o->log = fopen(place_file(k, disk, SHELF_SUMS).text, "wxe")))
 		return -errno;
-	hasher = file_hasher_start(o->file.fd, FILE_SUMS_SHA256 | FILE_SUMS_GMAC | FILE_SUMS_SYNC);
-	o->file.ctx = hasher;
+	f.hasher =
+		file_hasher_start(o->file.fd, FILE_SUMS_SHA256 | FILE_SUMS_GMAC | FILE_SUMS_SYNC);
+	f.writeback = writeback_start(o->file.fd);
+	o->file.ctx = &f;
 	w = disk_writer_new(o);
 	r = nbd_sink_serve(socket, w, o->file.size) ?: disk_writer_finish(w);
 	disk_writer_free(w);
-	r = r ?: finish_file(hasher, ret);
+	r = r ?: finish_file(&f, ret);
 	if (r == 0 && (fclose(o->log) || close(o->file.fd) < 0))
 		return -errno;
 	return r;

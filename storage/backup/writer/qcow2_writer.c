@@ -8,7 +8,6 @@
 
 #include <endian.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <sys/param.h>
 #include <unistd.h>
@@ -28,9 +27,6 @@
 #define EXTENSION_BACKING_FORMAT 0xe2792aca
 
 #define PACKED_MAX ((size_t)QCOW2_BLOCK / 16 * 15) /* a smaller gain is not worth decompressing */
-
-#define WRITEBACK_STEP (UINT64_C(4) << 20)
-#define UNWRITTEN_MAX  (16 * WRITEBACK_STEP)
 
 /* Big-endian. */
 struct header {
@@ -58,9 +54,8 @@ struct qcow2_writer {
 	uint64_t **l2;           /* big-endian; NULL: that table is empty */
 	VEC(uint16_t) refcounts; /* one for each cluster of the file */
 	uint64_t packed_end;     /* of the last compressed block */
-	uint64_t writeback_end;
-	uint64_t promised_at; /* where the written header has the top tables; 0: there is none */
-	uint64_t top_at;      /* their reserved place; 0: there is none yet */
+	uint64_t promised_at;    /* where the written header has the top tables; 0: there is none */
+	uint64_t top_at;         /* their reserved place; 0: there is none yet */
 	ZSTD_CCtx *zstd;
 	char packed[PACKED_MAX];
 };
@@ -104,25 +99,7 @@ static int write_at(const struct qcow2_writer *q, const void *data, size_t len, 
 			return n ? -errno : -EIO;
 		done += (size_t)n;
 	}
-	if (q->options.wrote)
-		q->options.wrote(q->options.ctx, at, len);
-	return 0;
-}
-
-/* Keeps the host's dirty pages few. Closing a file on NFS waits for them, and shows no progress. */
-static int write_back(struct qcow2_writer *q)
-{
-	uint64_t at = q->writeback_end;
-
-	if (file_end(q) <= at + WRITEBACK_STEP)
-		return 0;
-	q->writeback_end += WRITEBACK_STEP;
-	if (sync_file_range(q->options.fd, (off_t)at, WRITEBACK_STEP, SYNC_FILE_RANGE_WRITE) < 0)
-		return -errno;
-	if (at >= UNWRITTEN_MAX && sync_file_range(q->options.fd, (off_t)(at - UNWRITTEN_MAX),
-						   WRITEBACK_STEP, SYNC_FILE_RANGE_WAIT_BEFORE) < 0)
-		return -errno;
-	return 0;
+	return q->options.wrote ? q->options.wrote(q->options.ctx, at, len) : 0;
 }
 
 /* Takes a reference to each cluster of the range, which may extend the file. */
@@ -132,7 +109,7 @@ static int store(struct qcow2_writer *q, const void *data, size_t len, uint64_t 
 		vec_push(&q->refcounts, 0);
 	for (uint64_t i = at / QCOW2_BLOCK; i * QCOW2_BLOCK < at + len; i++)
 		q->refcounts.v[i]++;
-	return write_at(q, data, len, at) ?: write_back(q);
+	return write_at(q, data, len, at);
 }
 
 static size_t l1_clusters(const struct qcow2_writer *q)

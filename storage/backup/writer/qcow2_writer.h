@@ -22,7 +22,8 @@ struct qcow2_options {
 	 * the file is written in order from its first byte up to there. A wrong guess costs no space.
 	 */
 	uint64_t least_bytes;
-	void (*wrote)(void *ctx, uint64_t at, size_t len); /* may be NULL */
+	/* Called after each write, which fails with its negative errno; may be NULL. */
+	int (*wrote)(void *ctx, uint64_t at, size_t len);
 	void *ctx;
 };
 
