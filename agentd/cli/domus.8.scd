@@ -713,7 +713,7 @@ See *domus-backup*(7).
 *backup list* [_GUEST_] [*--in* _REPOSITORY_], *backup show* _GUEST_ [_ID_] [*--in* _REPOSITORY_]
 	List backups, or show one.
 
-*backup verify* _GUEST_ [_ID_] [*--in* _REPOSITORY_], *backup delete* _GUEST_ _ID_ [*--in* _REPOSITORY_]
+*backup verify* _GUEST_ [_ID_] [*--in* _REPOSITORY_], *backup delete* _GUEST_ _ID_ [*--in* _REPOSITORY_] [*--dry-run*]
 	Verify the checksums of a backup; delete a backup, with the incremental ones up to the guest's next stop.
 
 *backup prune* [_GUEST_] [*--in* _REPOSITORY_] [*--dry-run*]

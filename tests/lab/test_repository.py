@@ -111,6 +111,19 @@ def test_a_stale_file_of_a_resource_undoes_no_restore(cluster, nas, name, is_del
     assert disks() == [f"default/{name}-new"]
 
 
+def test_a_dry_run_names_all_backups_that_a_deletion_takes(cluster, nas):
+    make(cluster, "chained")
+    cluster.ask("guest", "start", "chained")
+    for _ in range(2):
+        cluster.ask("backup", "create", "chained", "--to", "nas")
+    second, full = ids(cluster, "chained")
+    planned = say(cluster, "backup", "delete", "chained", full, "--dry-run").stdout
+    assert f"would delete backup {second} " in planned and f"would delete backup {full} " in planned
+    assert ids(cluster, "chained") == [second, full]
+    assert say(cluster, "backup", "delete", "chained", full).stdout == planned.replace("would delete", "deleted")
+    cluster.ask("guest", "stop", "chained", "--now")
+
+
 def test_an_id_finds_a_backup_under_a_forgotten_name(cluster, nas):
     make(cluster, "maiden")
     cluster.ask("backup", "create", "maiden", "--to", "nas")

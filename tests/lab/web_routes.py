@@ -201,6 +201,7 @@ def tour_backups(web, api, guest):
     api(f"DELETE {guest}/backup-schedule")
     api("POST /backups/prune?plan=true")
     api("POST /backups/prune")
+    assert api(f"DELETE {guest}/backups/{first}?plan=true")["id"] == first
     api(f"DELETE {guest}/backups/{first}")
     assert api("POST /repositories/nas/check")["name"] == api("GET /repositories/nas")["name"] == api("GET /repositories")[0]["name"]
     api("POST /backup-jobs/j/verify")

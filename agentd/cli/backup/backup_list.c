@@ -182,6 +182,7 @@ static bool is_of_earlier_guest(const json_t *backup)
 static void say_deleted(struct cli *cli, const struct backup_view *view)
 {
 	const char *full = cli_str(view->chosen, "full"), *dependent = NULL;
+	bool dry_run = cli_flag(cli, OPT_DRY_RUN);
 	const json_t *other;
 	size_t i;
 
@@ -191,14 +192,16 @@ static void say_deleted(struct cli *cli, const struct backup_view *view)
 		if (!is_beside(other, view->chosen))
 			continue;
 		if (!strcmp(cli_str(other, "full"), full))
-			cli_say(cli, "deleted backup %s of %s%s", cli_str(other, "id"),
+			cli_say(cli, "%s backup %s of %s%s", dry_run ? "would delete" : "deleted",
+				cli_str(other, "id"),
 				is_of_earlier_guest(other) ? "an earlier guest called " : "",
 				cli_str(other, *cli_str(other, "owner") ? "owner" : "directory"));
 		else if (!strcmp(cli_str(parent, "full"), full))
 			dependent = cli_str(other, "id");
 	}
 	if (dependent && !cli_bool(view->chosen, "damaged"))
-		cli_say(cli, "no space is freed yet, because backup %s needs the files", dependent);
+		cli_say(cli, "no space %s freed yet, because backup %s needs the files",
+			dry_run ? "would be" : "is", dependent);
 }
 
 int backup_delete(struct cli *cli)
@@ -220,10 +223,11 @@ int backup_delete(struct cli *cli)
 			cli, EXIT_REFUSED,
 			"backup delete: %s is incremental, and can be deleted only with backup %s",
 			cli_str(backup, "id"), cli_str(backup, "full"));
-	ret = backup_act(cli, &view, backup, "delete",
-			 json_pack("{s:s, s:s}", "guest", cli_str(backup, "directory"), "backup",
-				   cli_str(backup, "id")),
-			 &outcome);
+	if (!cli_flag(cli, OPT_DRY_RUN))
+		ret = backup_act(cli, &view, backup, "delete",
+				 json_pack("{s:s, s:s}", "guest", cli_str(backup, "directory"),
+					   "backup", cli_str(backup, "id")),
+				 &outcome);
 	if (ret == 0 && !backup_json(cli, backup))
 		say_deleted(cli, &view);
 	return ret;

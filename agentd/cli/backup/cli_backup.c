@@ -256,7 +256,7 @@ const struct cli_verb cli_backup_verbs[] = {
 	  0 },
 	{ "prune", "[GUEST]", 0, 1, OPT(IN) | OPT(DRY_RUN), "delete what retention no longer keeps",
 	  backup_prune, 0 },
-	{ "delete", "GUEST ID", 2, 2, OPT(IN),
+	{ "delete", "GUEST ID", 2, 2, OPT(IN) | OPT(DRY_RUN),
 	  "delete a backup, with the incremental ones up to the guest's next stop", backup_delete,
 	  0 },
 	{ 0 }

@@ -330,7 +330,7 @@ ROUTE(METHOD, POST, "/guests/{name}/backups/cancel", "backup cancel", BACKUP_CAN
 ROUTE(COMMAND, GET, "/guests/{name}/backups/{id}", "backup show", BACKUP_LIST, "Backup",
       TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in)))
 ROUTE(COMMAND, DELETE, "/guests/{name}/backups/{id}", "backup delete", BACKUP_DELETE, "Backup",
-      TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in)))
+      PLAN("backup delete --dry-run", "Backup"), TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in)))
 ROUTE(COMMAND, POST, "/guests/{name}/backups/{id}/verify", "backup verify", BACKUP_VERIFY, "Backup",
       TAKES(A_GUEST, ARG(NAME, id), REPOSITORY(in)))
 ROUTE(BROWSE, GET, "/guests/{name}/backups/{id}/files", "backup files", BACKUP_FILES,
