@@ -275,6 +275,8 @@ EVENT(GUEST_RESOURCE_BOUND, "guest.resource-bound", INFO, "is the Pacemaker reso
       "resource")
 EVENT(GUEST_DEFINITION_KEPT, "guest.definition-kept", WARNING,
       "keeps its definition, since the file is an older copy")
+EVENT(GUEST_VOLUME_IGNORED, "guest.volume-ignored", WARNING,
+      "starts without {volume}, although its file names it; see ocf_domus_guest(7)", "volume")
 EVENT(GUEST_START_REQUESTED, "guest.start-requested", INFO,
       "start requested[ on {node}][, using reserved capacity if needed{force}]", "@node", "?force")
 EVENT(GUEST_RESUME_REQUESTED, "guest.resume-requested", INFO, "resume requested[ on {node}]",

@@ -21,8 +21,19 @@ that it has in Pacemaker.
 The first start defines the guest from *config*, with Pacemaker as its manager. A guest that already exists in Domus needs *domus guest manage* _GUEST_ *pacemaker*
 before its resource is created. To return a running guest to Domus, run *domus guest manage* _GUEST_ *domus*, then delete the resource.
 
-A start fails if a changed *config* would swap a writable disk for an older or a restored volume, as after *domus backup restore --pool*. Correct the file, or detach the present disk
-with *domus guest disk remove --force*.
+# CHANGING DISKS
+
+The file can be out of date after *domus backup restore --pool*, or after *domus guest disk* with *--force*. *domus guest show* lists the disks that the guest has.
+
+- An unchanged file, or a copy of an earlier one, is ignored. The guest starts with the disks that it has, and *domus why* names each volume of the file that it starts without.
+- A start fails if a changed file would swap a writable disk for an older or a restored volume. Pacemaker then tries another node. Correct the file, and run *crm_resource --cleanup*.
+
+To make such a swap on purpose, for example to undo a restore:
+
+. Stop the resource, and wait until it has stopped. Step 3 would take the disks from a running guest.
+. Name the volumes that you want in the file, on every node. If the file has had this text before, add an empty line.
+. Run *domus guest disk remove* _GUEST_ _POOL_/_VOLUME_ *--force* for each disk that they replace. Its data stays.
+. Run *crm_resource --cleanup -r* _RESOURCE_, and start the resource.
 
 # PARAMETERS
 
@@ -89,7 +100,7 @@ Delete the record of a resource that was removed without a stop: it keeps other 
 :  no agent, quorum or proof in time; no capacity; QEMU fails; a failed migration or script; not known whether the guest runs
 :  recovers it
 |  2
-:  *config* is not a valid definition
+:  *config* is not a valid definition, or gives a defined guest an unknown volume or network
 :  tries another node
 |  4
 :  not run as root
@@ -98,7 +109,7 @@ Delete the record of a resource that was removed without a stop: it keeps other 
 :  *domus*, *config* or a script is missing; the node is not a member, or an arbiter
 :  tries another node
 |  6
-:  unknown guest or volume; bad parameter; a clone; another manager or another resource has the guest
+:  unknown guest, or a new one with an unknown volume; bad parameter; a clone; another manager or another resource has the guest
 :  waits for an operator
 |  7
 :  *monitor*: the guest certainly has no process here

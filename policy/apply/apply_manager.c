@@ -76,53 +76,90 @@ void guest_keep_sum(struct guest *g, uint32_t sum)
 }
 
 /* A restore attaches its volumes itself, so one that only a file names was detached again. */
-static bool is_outdated(const struct volume *v, const struct volume *present)
+static bool is_restored(const struct volume *v)
 {
-	bool is_restored = v->made_from[0] && strcmp(v->made_from, "volume") != 0 &&
-			   strcmp(v->made_from, "image") != 0;
-
-	return !v->medium && (is_restored || v->created < present->created);
+	return v->made_from[0] && strcmp(v->made_from, "volume") != 0 &&
+	       strcmp(v->made_from, "image") != 0;
 }
 
-/* Whether @wanted may have its new disks in place of @present. */
+/* A disk that becomes writable counts as new. */
+static bool is_attached(const struct guest *g, const struct guest_volume *disk)
+{
+	const struct guest_volume *own;
+
+	vec_each(own, &g->volumes)
+		if (!strcmp(own->pool, disk->pool) && !strcmp(own->name, disk->name))
+			return disk->readonly || !own->readonly;
+	return false;
+}
+
+/* The volume number @i of @g, if that is writable and @wanted lacks it; else NULL. */
+static const struct volume *find_dropped(const struct model *m, const struct guest *g,
+					 const struct guest *wanted, size_t i)
+{
+	const struct guest_volume *disk = i < g->volumes.n ? &g->volumes.v[i] : NULL;
+
+	if (!disk || disk->readonly || guest_has_volume(wanted, disk->pool, disk->name))
+		return NULL;
+	return model_volume(m, disk->pool, disk->name);
+}
+
+/*
+ * Whether the volume number @i of @wanted may take the place of @present. Pacemaker shows 128
+ * characters of a refusal. It names no command, since the guest may run on another node by then.
+ */
 static int check_swap(const struct model *m, const struct guest *g, const struct guest *wanted,
-		      const struct volume *present, struct err *ret_err)
+		      size_t i, const struct volume *present, struct err *ret_err)
 {
-	const struct guest_volume *disk;
+	const struct guest_volume *disk = &wanted->volumes.v[i];
+	const struct volume *v = model_volume(m, disk->pool, disk->name);
 
-	vec_each(disk, &wanted->volumes) {
-		const struct volume *v = model_volume(m, disk->pool, disk->name);
-
-		if (guest_has_volume(g, disk->pool, disk->name))
-			continue;
-		if (!v)
-			return err_set(ret_err, -ENOENT,
-				       "the file names %s/%s, which does not exist; %s has %s/%s",
-				       disk->pool, disk->name, g->name, present->pool,
-				       present->name);
-		if (is_outdated(v, present))
-			return err_set(ret_err, -EBUSY,
-				       "the file names the outdated disk %s/%s; fix the file, "
-				       "or run `domus guest disk remove %s %s/%s --force` first",
-				       v->pool, v->name, g->name, present->pool, present->name);
-	}
-	return 0;
+	if (!present || is_attached(g, disk))
+		return 0;
+	if (!v)
+		return err_set(ret_err, -ENOENT,
+			       "the file names %s/%s, which does not exist; %s has %s/%s",
+			       disk->pool, disk->name, g->name, present->pool, present->name);
+	if (v->medium || (!is_restored(v) && v->created >= present->created))
+		return 0;
+	return err_set(ret_err, -EBUSY,
+		       "the file would swap %s/%s for the %s %s/%s; see ocf_domus_guest(7)",
+		       present->pool, present->name,
+		       v->created < present->created ? "older" : "restored", v->pool, v->name);
 }
 
-/* After a restore into another pool, or its undoing, a host's file may name the disk from before. */
+/*
+ * After a restore into another pool, or its undoing, a host's file may name the disk from before.
+ * Disks at the same position are compared first, so that a refusal names the pair that was meant.
+ */
 static int check_file(const struct model *m, const struct guest *g, const struct guest *wanted,
 		      struct err *ret_err)
 {
-	const struct guest_volume *disk;
 	int rc = 0;
 
-	vec_each(disk, &g->volumes) {
-		const struct volume *v = model_volume(m, disk->pool, disk->name);
-
-		if (rc == 0 && v && !disk->readonly && !guest_has_volume(wanted, v->pool, v->name))
-			rc = check_swap(m, g, wanted, v, ret_err);
-	}
+	for (size_t i = 0; rc == 0 && i < wanted->volumes.n; i++)
+		rc = check_swap(m, g, wanted, i, find_dropped(m, g, wanted, i), ret_err);
+	for (size_t k = 0; rc == 0 && k < g->volumes.n; k++)
+		for (size_t i = 0; rc == 0 && i < wanted->volumes.n; i++)
+			rc = check_swap(m, g, wanted, i, find_dropped(m, g, wanted, k), ret_err);
 	return rc;
+}
+
+/* A known file changes nothing, so that a failover works from any host's copy. */
+static void ignore_file(struct model *m, struct guest *g, const struct command *c, bool is_older)
+{
+	const struct guest_volume *disk;
+
+	if (is_older)
+		guest_note(m, g, apply_wanted(m, c, NOTICE(GUEST_DEFINITION_KEPT)));
+	if (m->level < 9 || !c->guest)
+		return;
+	vec_each(disk, &c->guest->volumes)
+		if (!guest_has_volume(g, disk->pool, disk->name))
+			guest_note(m, g,
+				   apply_wanted(m, c,
+						NOTICE(GUEST_VOLUME_IGNORED,
+						       SAY(disk->pool, "/", disk->name))));
 }
 
 int apply_resource_define(struct model *m, const struct command *c, struct err *ret_err)
@@ -135,8 +172,7 @@ int apply_resource_define(struct model *m, const struct command *c, struct err *
 	for (size_t i = 0; g && i < g->sums.n; i++) {
 		if (g->sums.v[i] != c->sum)
 			continue;
-		if (i + 1 < g->sums.n)
-			guest_note(m, g, apply_wanted(m, c, NOTICE(GUEST_DEFINITION_KEPT)));
+		ignore_file(m, g, c, i + 1 < g->sums.n);
 		return 0;
 	}
 	if (g && c->guest && m->level >= 9)

@@ -330,8 +330,12 @@ def test_a_start_swaps_no_disk_for_an_older_one(cluster: Cluster, nodes: list[No
     config = write_config(cluster, "swapped")
     cluster.ask("volume", "create", "newer", "1M")
     cluster.ask("resource", "define", "swapped", "-", stdin=bare_guest("swapped", "newer"))
-    act(nodes[0], "start", GENERIC, "the outdated disk default/swapped", config=config, resource="swapped")
+    act(nodes[0], "start", GENERIC, "for the older default/swapped", config=config, resource="swapped")
     act(nodes[0], "stop", config=config, resource="swapped")
+    for volumes in (["typo"], ["newer", "typo"]):       # such a file bans only its own node
+        write_config(cluster, "swapped", disks=[{"volume": volume} for volume in volumes])
+        act(nodes[0], "start", ARGS, "does not exist", config=config, resource="swapped")
+        act(nodes[0], "stop", config=config, resource="swapped")
     assert [disk["volume"] for disk in cluster.guest("swapped")["spec"]["disks"]] == ["newer"]
 
 

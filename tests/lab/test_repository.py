@@ -90,25 +90,42 @@ def test_a_stale_file_of_a_resource_undoes_no_restore(cluster, nas, name, is_del
     said = cluster.lab.nodes[0].exec("domus", "backup", "restore", name, "--force", "--yes", "--pool", pool).stdout
     assert is_deleted or "correct the disks in its file" in said
     cluster.ask("guest", "manage", name, "pacemaker")
-    refused = refusal(lambda: define(name, memory_mib=32 if is_deleted else 64))
-    assert f"the outdated disk default/{name};" in refused.text
+    older = f"would swap {pool}/{name} for the older default/{name};"
+    assert older in refusal(lambda: define(name, memory_mib=32 if is_deleted else 64)).text
     read_only = [{"volume": name, "readonly": True}]
-    assert f"the outdated disk default/{name};" in refusal(lambda: define(disks=read_only)).text
+    assert older in refusal(lambda: define(disks=read_only)).text
+    define(disks=[{"pool": pool, "volume": name}, *read_only])
+    assert older in refusal(lambda: define(name, memory_mib=48)).text
+    define(f"{pool}/{name}", memory_mib=48)
     assert disks() == [f"{pool}/{name}"]
 
     define(f"{pool}/{name}", memory_mib=64)
     assert cluster.guest(name)["spec"]["memory_mib"] == 64
-    cluster.ask(*refused.text.split("`")[1].split()[1:])
+    cluster.ask("guest", "disk", "remove", name, f"{pool}/{name}", "--force")
+    mark = cluster.mark()
+    define(f"{pool}/{name}", memory_mib=64)
+    assert any(f"starts without {pool}/{name}," in event for event in cluster.events(mark))
     define(name, memory_mib=96)
     assert disks() == [f"default/{name}"]
 
     # The restore is undone. Another host's file still names its volume, and then the deleted volume.
-    assert f"the outdated disk {pool}/{name};" in refusal(lambda: define(f"{pool}/{name}", memory_mib=128)).text
+    assert f"for the restored {pool}/{name};" in refusal(lambda: define(f"{pool}/{name}", memory_mib=128)).text
     cluster.ask("volume", "delete", f"{pool}/{name}")
     assert f"does not exist; {name} has default/{name}" in refusal(lambda: define(f"{pool}/{name}", memory_mib=128)).text
     cluster.ask("volume", "create", f"{name}-new", "1M")
     define(f"{name}-new")
     assert disks() == [f"default/{name}-new"]
+
+
+def test_a_refused_file_names_the_disks_that_it_swaps(cluster):
+    def define(*volumes):
+        cluster.ask("resource", "define", "paired", "-", stdin=bare_guest("paired", *volumes))
+
+    for volume in ("old-data", "root", "data", "new-root"):
+        cluster.ask("volume", "create", volume, "1M")
+    define("root", "data")
+    assert "swap default/data for the older default/old-data;" in refusal(lambda: define("new-root", "old-data")).text
+    assert "swap default/data for the older default/old-data;" in refusal(lambda: define("old-data", "root")).text
 
 
 def test_a_dry_run_names_all_backups_that_a_deletion_takes(cluster, nas):

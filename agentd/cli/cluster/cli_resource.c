@@ -54,13 +54,11 @@ static int run_read(struct cli *cli)
 	if (rc)
 		return rc;
 	if (spec_parse(buf_cstr(&text), text.len, &spec, &err) < 0)
-		return cli_error(
-			cli, EXIT_USAGE, "%s is not the definition of a Domus guest: %s",
-			cli->args[0],
-			strchr(buf_cstr(&text), '{')
-				? err.text
-				: "it is not JSON; see domus-guest(5), or run "
-				  "`domus import pacemaker` on the CIB with the old resource");
+		return cli_error(cli, EXIT_USAGE, "%s: %s", cli->args[0],
+				 strchr(buf_cstr(&text), '{')
+					 ? err.text
+					 : "it is not JSON; see domus-guest(5), or convert it with "
+					   "`domus import pacemaker`");
 	if (!print_json(cli, json_pack("{s:s, s:i, s:i}", "name", spec->name, "vcpus",
 				       (int)spec->vcpus, "memory_mib", (int)spec->memory_mib)))
 		fprintf(cli->io->out, "%s %u %u\n", spec->name, spec->vcpus, spec->memory_mib);

@@ -112,7 +112,8 @@ What a script or an operator may notice after an update from an earlier release:
 	It marks that with !, and changes nothing. Detach the old disk first with *domus guest disk remove*. It also refuses an empty disk for a missing guest that has a backup, and any new disk if the guest's file has that backup's uuid. For a new guest, remove the uuid.
 
 *A resource's file swaps no disk for an older or a restored one*
-	The start of *ocf:domus:guest* fails instead. Correct the file, or detach the present disk first with *domus guest disk remove --force*.
+	The start of *ocf:domus:guest* fails instead. Correct the file, or see CHANGING DISKS in *ocf_domus_guest*(7).
+	If the file gives a defined guest an unknown volume or network, the start exits with 2 in place of 6, so that Pacemaker tries the other nodes.
 
 *A backup after a stop is incremental*
 	Once all agents are updated, it needs the files of earlier backups. *backup delete* and retention keep those files, so they free space later. A script that copies or removes a backup's directory by itself must create backups with *--full*.
