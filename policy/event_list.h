@@ -274,7 +274,9 @@ EVENT(GUEST_MANAGER_SET, "guest.manager-set", INFO, "is managed by {manager}", "
 EVENT(GUEST_RESOURCE_BOUND, "guest.resource-bound", INFO, "is the Pacemaker resource {resource}",
       "resource")
 EVENT(GUEST_DEFINITION_KEPT, "guest.definition-kept", WARNING,
-      "keeps its definition, since the file is an older copy")
+      "keeps its definition, since the file is an older copy; to use it, add an empty line to it")
+EVENT(GUEST_VOLUME_DROPPED, "guest.volume-dropped", WARNING,
+      "{volume} is detached, since the changed file does not name it", "volume")
 EVENT(GUEST_VOLUME_IGNORED, "guest.volume-ignored", WARNING,
       "starts without {volume}, although its file names it; see ocf_domus_guest(7)", "volume")
 EVENT(GUEST_START_REQUESTED, "guest.start-requested", INFO,

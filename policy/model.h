@@ -213,6 +213,7 @@ struct guest {
 	char hypervisor[MODEL_NAME_MAX];	/* its version, if its node has been updated since; else "" */
 
 	VEC(uint32_t) sums;		/* of the files that have defined it, the present one last; since level 5 */
+	uint64_t untried;		/* equals @defined while it has never run with that file; else 0 or older. Since level 9 */
 	enum manager manager;		/* since level 5 */
 	struct guest_resource resource;
 

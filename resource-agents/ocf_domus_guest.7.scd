@@ -25,6 +25,7 @@ before its resource is created. To return a running guest to Domus, run *domus g
 
 The file can be out of date after *domus backup restore --pool*, or after *domus guest disk* with *--force*. *domus guest show* lists the disks that the guest has.
 
+- A changed file detaches the disks that it does not name. Their data stays.
 - An unchanged file, or a copy of an earlier one, is ignored. The guest starts with the disks that it has, and *domus why* names each volume of the file that it starts without.
 - A start fails if a changed file would swap a writable disk for an older or a restored volume. Pacemaker then tries another node. Correct the file, and run *crm_resource --cleanup*.
 
@@ -40,6 +41,7 @@ To make such a swap on purpose, for example to undo a restore:
 *config* (or *xmfile*)
 	Absolute path of the guest's definition, a JSON file as in *domus-guest*(5). A changed file takes effect at the next start. The ledger (the replicated cluster database) keeps the checksums of the last
 	32 files, and ignores one that a later file has replaced: it is another node's old copy. To return to an earlier text, add an empty line to it.
+	A file that the guest has never run with replaces no other. So after a typo on one node, the guest starts from another node's file, unless that lacks one of its disks.
 
 *name*
 	The guest's name. Default: the one in *config*, else the resource's. Without *config* the guest must be defined in Domus.
@@ -100,7 +102,7 @@ Delete the record of a resource that was removed without a stop: it keeps other 
 :  no agent, quorum or proof in time; no capacity; QEMU fails; a failed migration or script; not known whether the guest runs
 :  recovers it
 |  2
-:  *config* is not a valid definition, or gives a defined guest an unknown volume or network
+:  *config* is not a valid definition, or gives a defined guest an unknown volume
 :  tries another node
 |  4
 :  not run as root

@@ -162,6 +162,52 @@ static void ignore_file(struct model *m, struct guest *g, const struct command *
 						       SAY(disk->pool, "/", disk->name))));
 }
 
+static bool is_untried(const struct guest *g)
+{
+	return g && g->untried && g->untried == g->defined && g->sums.n;
+}
+
+/* A file that the guest has never run with is forgotten, so that it outdates no other. */
+static int take_file(struct model *m, const struct command *c, struct err *ret_err)
+{
+	struct guest *g = model_guest(m, c->name);
+	uint32_t forgotten = is_untried(g) ? g->sums.v[g->sums.n - 1] : 0;
+	VEC(const struct volume *) dropped = { 0 };
+	const struct volume **v;
+	int rc;
+
+	for (size_t i = 0; g && c->guest && m->level >= 9 && i < g->volumes.n; i++)
+		if (find_dropped(m, g, c->guest, i))
+			vec_push(&dropped, find_dropped(m, g, c->guest, i));
+	rc = apply_guest_define(m, c, ret_err);
+	if (rc == 0) {
+		g = model_guest(m, c->guest->name);
+		g->manager = MANAGER_PACEMAKER;
+		g->untried = m->level >= 9 ? g->defined : 0;
+		vec_drop(&g->sums, forgotten);
+		vec_each(v, &dropped)
+			guest_note(m, g,
+				   NOTICE(GUEST_VOLUME_DROPPED, SAY((*v)->pool, "/", (*v)->name)));
+	}
+	vec_free(&dropped);
+	return rc;
+}
+
+/*
+ * A mistake in one host's file must not keep the guest off the others. So the file before an untried
+ * one counts again, unless it lacks a disk of the guest. False: nothing has changed.
+ */
+static bool take_file_back(struct model *m, struct guest *g, const struct command *c)
+{
+	for (size_t i = 0; c->guest && i < g->volumes.n; i++)
+		if (find_dropped(m, g, c->guest, i))
+			return false;
+	if (!is_untried(g) || take_file(m, c, NULL) < 0)
+		return false;
+	g->untried = 0;
+	return true;
+}
+
 int apply_resource_define(struct model *m, const struct command *c, struct err *ret_err)
 {
 	struct guest *g = model_guest(m, c->name);
@@ -172,15 +218,13 @@ int apply_resource_define(struct model *m, const struct command *c, struct err *
 	for (size_t i = 0; g && i < g->sums.n; i++) {
 		if (g->sums.v[i] != c->sum)
 			continue;
-		ignore_file(m, g, c, i + 1 < g->sums.n);
+		if (i + 2 != g->sums.n || !take_file_back(m, g, c))
+			ignore_file(m, g, c, i + 1 < g->sums.n);
 		return 0;
 	}
 	if (g && c->guest && m->level >= 9)
 		rc = check_file(m, g, c->guest, ret_err);
-	rc = rc ?: apply_guest_define(m, c, ret_err);
-	if (rc == 0)
-		model_guest(m, c->guest->name)->manager = MANAGER_PACEMAKER;
-	return rc;
+	return rc ?: take_file(m, c, ret_err);
 }
 
 /* Carries out @as, and binds the guest to the resource that has ordered it. */

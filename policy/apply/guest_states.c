@@ -217,8 +217,10 @@ static void guest_set_state(struct model *m, struct guest *g, enum guest_state n
 	g->state = next;
 	lookup_update_guest(m, g);
 	downtime_follow(m, g);
-	if (next == GUEST_RUNNING)
+	if (next == GUEST_RUNNING) {
 		g->ran = true;
+		g->untried = 0;
+	}
 	if (next == GUEST_RUNNING && g->home == g->owner.node)
 		g->home = 0;
 }

@@ -313,6 +313,7 @@ static const struct field guest_rows[] = {
 	ROW(87, U32, guest, timed.stop_ms, .since = 9),
 	ROW(88, U32, guest, timed.used_mib, .since = 9),
 	ROW(247, U64, guest, unlocked, .since = 9),
+	ROW(249, U64, guest, untried, .since = 9),
 	ROW(2, ID, guest, uuid, ALWAYS),
 	ROW(5, U32, guest, vcpus, ALWAYS),
 	LIST(157, guest, volumes, COMMAND_VOLUMES_MAX, guest_volume_record, ALWAYS),

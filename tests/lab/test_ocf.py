@@ -326,13 +326,29 @@ def test_an_old_copy_is_ignored(cluster: Cluster, nodes: list[Node]) -> None:
         act(nodes[0], "stop", config=config, resource="copy", force_stop=1)
 
 
+def test_a_typo_on_one_node_outdates_no_file(cluster: Cluster, nodes: list[Node]) -> None:
+    def start(node: Node, code: int = 0, **wishes: object) -> int:
+        config = write_config(cluster, "typo", **wishes)
+        act(node, "start", code, config=config, resource="typo")
+        act(node, "stop", config=config, resource="typo", force_stop=1)
+        return cluster.guest("typo")["memory_mib"]
+
+    start(nodes[0], memory_mib=96)
+    start(nodes[0], memory_mib=112)
+    for kernel in ("/boot/typo", "/boot/another-typo"):
+        start(nodes[0], GENERIC, memory_mib=120, kernel=kernel)
+    assert start(nodes[1], GENERIC, memory_mib=96) == 120      # this copy was old before the typos
+    assert start(nodes[1], memory_mib=112) == 112
+    assert start(nodes[1], memory_mib=96) == 112
+
+
 def test_a_start_swaps_no_disk_for_an_older_one(cluster: Cluster, nodes: list[Node]) -> None:
     config = write_config(cluster, "swapped")
     cluster.ask("volume", "create", "newer", "1M")
     cluster.ask("resource", "define", "swapped", "-", stdin=bare_guest("swapped", "newer"))
     act(nodes[0], "start", GENERIC, "for the older default/swapped", config=config, resource="swapped")
     act(nodes[0], "stop", config=config, resource="swapped")
-    for volumes in (["typo"], ["newer", "typo"]):       # such a file bans only its own node
+    for volumes in (["missing"], ["newer", "missing"]):       # such a file bans only its own node
         write_config(cluster, "swapped", disks=[{"volume": volume} for volume in volumes])
         act(nodes[0], "start", ARGS, "does not exist", config=config, resource="swapped")
         act(nodes[0], "stop", config=config, resource="swapped")

@@ -126,6 +126,20 @@ def test_a_refused_file_names_the_disks_that_it_swaps(cluster):
     define("root", "data")
     assert "swap default/data for the older default/old-data;" in refusal(lambda: define("new-root", "old-data")).text
     assert "swap default/data for the older default/old-data;" in refusal(lambda: define("old-data", "root")).text
+    mark = cluster.mark()
+    define("root")
+    assert any("default/data is detached" in event for event in cluster.events(mark))
+
+
+def test_an_earlier_file_takes_no_disk_from_a_guest(cluster):
+    for volume in ("kept-root", "kept-data"):
+        cluster.ask("volume", "create", volume, "1M")
+    cluster.ask("resource", "define", "kept", "-", stdin=bare_guest("kept", "kept-root"))
+    cluster.ask("guest", "start", "kept", "--force")
+    cluster.ask("guest", "stop", "kept", "--now", "--force")
+    for volumes in (["kept-root", "kept-data"], ["kept-root"]):
+        cluster.ask("resource", "define", "kept", "-", stdin=bare_guest("kept", *volumes))
+        assert len(cluster.guest("kept")["spec"]["disks"]) == 2
 
 
 def test_a_dry_run_names_all_backups_that_a_deletion_takes(cluster, nas):

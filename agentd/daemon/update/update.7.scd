@@ -113,7 +113,8 @@ What a script or an operator may notice after an update from an earlier release:
 
 *A resource's file swaps no disk for an older or a restored one*
 	The start of *ocf:domus:guest* fails instead. Correct the file, or see CHANGING DISKS in *ocf_domus_guest*(7).
-	If the file gives a defined guest an unknown volume or network, the start exits with 2 in place of 6, so that Pacemaker tries the other nodes.
+	If the file gives a defined guest an unknown volume, the start exits with 2 in place of 6, so that Pacemaker tries the other nodes.
+	A file that the guest has never run with no longer makes the file before it an old copy.
 
 *A backup after a stop is incremental*
 	Once all agents are updated, it needs the files of earlier backups. *backup delete* and retention keep those files, so they free space later. A script that copies or removes a backup's directory by itself must create backups with *--full*.
