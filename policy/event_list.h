@@ -275,6 +275,8 @@ EVENT(GUEST_RESOURCE_BOUND, "guest.resource-bound", INFO, "is the Pacemaker reso
       "resource")
 EVENT(GUEST_DEFINITION_KEPT, "guest.definition-kept", WARNING,
       "keeps its definition, since the file is an older copy; to use it, add an empty line to it")
+EVENT(GUEST_DEFINITION_UNDONE, "guest.definition-undone", WARNING,
+      "has its earlier definition again, since it never ran with the changed file")
 EVENT(GUEST_VOLUME_DROPPED, "guest.volume-dropped", WARNING,
       "{volume} is detached, since the changed file does not name it", "volume")
 EVENT(GUEST_VOLUME_IGNORED, "guest.volume-ignored", WARNING,

@@ -214,6 +214,7 @@ struct guest {
 
 	VEC(uint32_t) sums;		/* of the files that have defined it, the present one last; since level 5 */
 	uint64_t untried;		/* equals @defined while it has never run with that file; else 0 or older. Since level 9 */
+	struct guest *fallback;		/* owned; the definition before that file, or NULL. It counts only while @untried does */
 	enum manager manager;		/* since level 5 */
 	struct guest_resource resource;
 

@@ -32,7 +32,7 @@ The file can be out of date after *domus backup restore --pool*, or after *domus
 To make such a swap on purpose, for example to undo a restore:
 
 . Stop the resource, and wait until it has stopped. Step 3 would take the disks from a running guest.
-. Name the volumes that you want in the file, on every node. If the file has had this text before, add an empty line.
+. Name the volumes that you want in the file, on every node, and add an empty line. A text that the file has had before is ignored, and the guest would start without these disks.
 . Run *domus guest disk remove* _GUEST_ _POOL_/_VOLUME_ *--force* for each disk that they replace. Its data stays.
 . Run *crm_resource --cleanup -r* _RESOURCE_, and start the resource.
 
@@ -41,7 +41,7 @@ To make such a swap on purpose, for example to undo a restore:
 *config* (or *xmfile*)
 	Absolute path of the guest's definition, a JSON file as in *domus-guest*(5). A changed file takes effect at the next start. The ledger (the replicated cluster database) keeps the checksums of the last
 	32 files, and ignores one that a later file has replaced: it is another node's old copy. To return to an earlier text, add an empty line to it.
-	A file that the guest has never run with replaces no other. So after a typo on one node, the guest starts from another node's file, unless that lacks one of its disks.
+	A file that the guest has never run with replaces no other. So after a typo on one node, a node with an unchanged file starts the guest with the definition that it had before.
 
 *name*
 	The guest's name. Default: the one in *config*, else the resource's. Without *config* the guest must be defined in Domus.

@@ -14,8 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* @def NULL empties the place. */
-static void keep(struct guest **place, const struct guest *def)
+void definition_keep(struct guest **place, const struct guest *def)
 {
 	if (*place)
 		record_clear(&definition_record, *place);
@@ -34,11 +33,12 @@ static void settle(struct model *m, struct guest *g, const struct guest *now,
 	lookup_remove_guest(m, g);
 	if (now) {
 		definition_adopt(m, g, now);
-		keep(&g->next,
-		     strcmp(now->spec, then->spec) || strcmp(now->cpu, then->cpu) ? then : NULL);
+		definition_keep(
+			&g->next,
+			strcmp(now->spec, then->spec) || strcmp(now->cpu, then->cpu) ? then : NULL);
 	}
-	keep(&g->change.now, NULL);
-	keep(&g->change.then, NULL);
+	definition_keep(&g->change.now, NULL);
+	definition_keep(&g->change.then, NULL);
 	g->defined = m->index;
 	lookup_add_guest(m, g);
 }
@@ -58,7 +58,7 @@ void definition_advance(struct model *m, struct guest *g)
 
 void definition_resume(struct model *m, struct guest *g, const struct guest *machine)
 {
-	keep(&g->change.then, g);
+	definition_keep(&g->change.then, g);
 	settle(m, g, machine, g->change.then);
 }
 
@@ -183,8 +183,8 @@ static void order_change(struct model *m, struct guest *g, const struct guest *d
 	vec_each(v, &def->change.now->volumes)
 		if (!guest_has_volume(g, v->pool, v->name))
 			model_volume(m, v->pool, v->name)->plugged = m->index;
-	keep(&g->change.now, def->change.now);
-	keep(&g->change.then, def);
+	definition_keep(&g->change.now, def->change.now);
+	definition_keep(&g->change.then, def);
 	lookup_add_guest(m, g);
 	operation_order(m, g, OP_CHANGE, &g->owner);
 }

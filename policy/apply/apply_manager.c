@@ -75,6 +75,17 @@ void guest_keep_sum(struct guest *g, uint32_t sum)
 	vec_push(&g->sums, sum);
 }
 
+static bool is_untried(const struct guest *g)
+{
+	return g && g->untried && g->untried == g->defined && g->sums.n;
+}
+
+/* The definition of @g without a file that it has never run with. */
+static const struct guest *last_tried(const struct guest *g)
+{
+	return is_untried(g) && g->fallback ? g->fallback : g;
+}
+
 /* A restore attaches its volumes itself, so one that only a file names was detached again. */
 static bool is_restored(const struct volume *v)
 {
@@ -114,7 +125,7 @@ static int check_swap(const struct model *m, const struct guest *g, const struct
 	const struct guest_volume *disk = &wanted->volumes.v[i];
 	const struct volume *v = model_volume(m, disk->pool, disk->name);
 
-	if (!present || is_attached(g, disk))
+	if (!present || is_attached(g, disk) || is_attached(last_tried(g), disk))
 		return 0;
 	if (!v)
 		return err_set(ret_err, -ENOENT,
@@ -162,50 +173,54 @@ static void ignore_file(struct model *m, struct guest *g, const struct command *
 						       SAY(disk->pool, "/", disk->name))));
 }
 
-static bool is_untried(const struct guest *g)
+static void note_dropped(struct model *m, struct guest *g)
 {
-	return g && g->untried && g->untried == g->defined && g->sums.n;
+	for (size_t i = 0; g->fallback && i < g->fallback->volumes.n; i++) {
+		const struct volume *v = find_dropped(m, g->fallback, g, i);
+
+		if (v)
+			guest_note(m, g, NOTICE(GUEST_VOLUME_DROPPED, SAY(v->pool, "/", v->name)));
+	}
 }
 
 /* A file that the guest has never run with is forgotten, so that it outdates no other. */
 static int take_file(struct model *m, const struct command *c, struct err *ret_err)
 {
-	struct guest *g = model_guest(m, c->name);
+	struct guest *g = model_guest(m, c->name), *fallback = NULL;
 	uint32_t forgotten = is_untried(g) ? g->sums.v[g->sums.n - 1] : 0;
-	VEC(const struct volume *) dropped = { 0 };
-	const struct volume **v;
 	int rc;
 
-	for (size_t i = 0; g && c->guest && m->level >= 9 && i < g->volumes.n; i++)
-		if (find_dropped(m, g, c->guest, i))
-			vec_push(&dropped, find_dropped(m, g, c->guest, i));
+	if (m->level >= 9)
+		definition_keep(&fallback, is_untried(g) ? g->fallback : g);
 	rc = apply_guest_define(m, c, ret_err);
 	if (rc == 0) {
 		g = model_guest(m, c->guest->name);
 		g->manager = MANAGER_PACEMAKER;
 		g->untried = m->level >= 9 ? g->defined : 0;
+		definition_keep(&g->fallback, fallback);
 		vec_drop(&g->sums, forgotten);
-		vec_each(v, &dropped)
-			guest_note(m, g,
-				   NOTICE(GUEST_VOLUME_DROPPED, SAY((*v)->pool, "/", (*v)->name)));
+		note_dropped(m, g);
 	}
-	vec_free(&dropped);
+	definition_keep(&fallback, NULL);
 	return rc;
 }
 
 /*
- * A mistake in one host's file must not keep the guest off the others. So the file before an untried
- * one counts again, unless it lacks a disk of the guest. False: nothing has changed.
+ * A mistake in one host's file must not keep the guest off the others. So their unchanged files
+ * undo an untried one. If the definition before it is no longer possible, nothing changes.
  */
-static bool take_file_back(struct model *m, struct guest *g, const struct command *c)
+static void undo_untried_file(struct model *m, struct guest *g, const struct command *c)
 {
-	for (size_t i = 0; c->guest && i < g->volumes.n; i++)
-		if (find_dropped(m, g, c->guest, i))
-			return false;
-	if (!is_untried(g) || take_file(m, c, NULL) < 0)
-		return false;
+	struct command back = *c;
+
+	back.guest = g->fallback;
+	back.sum = 0;
+	if (!is_untried(g) || !g->fallback || apply_guest_define(m, &back, NULL) < 0)
+		return;
+	g->sums.n--;
 	g->untried = 0;
-	return true;
+	definition_keep(&g->fallback, NULL);
+	guest_note(m, g, NOTICE(GUEST_DEFINITION_UNDONE));
 }
 
 int apply_resource_define(struct model *m, const struct command *c, struct err *ret_err)
@@ -218,12 +233,14 @@ int apply_resource_define(struct model *m, const struct command *c, struct err *
 	for (size_t i = 0; g && i < g->sums.n; i++) {
 		if (g->sums.v[i] != c->sum)
 			continue;
-		if (i + 2 != g->sums.n || !take_file_back(m, g, c))
-			ignore_file(m, g, c, i + 1 < g->sums.n);
+		if (i + 1 < g->sums.n)
+			undo_untried_file(m, g, c);
+		ignore_file(m, g, c, i + 1 < g->sums.n);
 		return 0;
 	}
 	if (g && c->guest && m->level >= 9)
-		rc = check_file(m, g, c->guest, ret_err);
+		rc = check_file(m, last_tried(g), c->guest, ret_err)
+			     ?: check_file(m, g, c->guest, ret_err);
 	return rc ?: take_file(m, c, ret_err);
 }
 

@@ -12,6 +12,8 @@ int definition_check_parts(const struct model *m, const struct guest *def, struc
 void definition_take(struct guest *g, const struct guest *def);
 /* The same for a guest of @m. With more memory it needs room for QEMU on its last node too (room_counts_overhead). */
 void definition_adopt(const struct model *m, struct guest *g, const struct guest *def);
+/* Replaces the definition that @place owns by a copy of @def. NULL empties the place. */
+void definition_keep(struct guest **place, const struct guest *def);
 /* The volume whose place in def->volumes is that decimal number, or NULL. */
 const struct guest_volume *definition_volume_numbered(const struct guest *def, const char *number);
 /* Keeps the text as which @def was sent, if it has one. */

@@ -220,6 +220,7 @@ static void guest_set_state(struct model *m, struct guest *g, enum guest_state n
 	if (next == GUEST_RUNNING) {
 		g->ran = true;
 		g->untried = 0;
+		definition_keep(&g->fallback, NULL);
 	}
 	if (next == GUEST_RUNNING && g->home == g->owner.node)
 		g->home = 0;

@@ -211,6 +211,7 @@ static const struct field guest_rows[] = {
 	ROW(76, U32, guest, expiry_stage, .since = 9),
 	LIST(150, guest, facts, FACTS_MAX, fact_record, .show = show_facts),
 	LIST(151, guest, failures, FAILURES_MAX, failure_record, ALWAYS),
+	ROW(250, OPTION, guest, fallback, .of = &definition_record, .since = 9),
 	ROW(240, U32, guest, frozen_on, .since = 7),
 	ROW(70, U64, guest, generation, .since = 9),
 	TEXT(56, guest, group, .since = 9),

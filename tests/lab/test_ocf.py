@@ -337,9 +337,9 @@ def test_a_typo_on_one_node_outdates_no_file(cluster: Cluster, nodes: list[Node]
     start(nodes[0], memory_mib=112)
     for kernel in ("/boot/typo", "/boot/another-typo"):
         start(nodes[0], GENERIC, memory_mib=120, kernel=kernel)
-    assert start(nodes[1], GENERIC, memory_mib=96) == 120      # this copy was old before the typos
+    assert start(nodes[1], memory_mib=96) == 112        # this copy was old before the typos
+    assert start(nodes[0], GENERIC, memory_mib=120, kernel="/boot/typo") == 120
     assert start(nodes[1], memory_mib=112) == 112
-    assert start(nodes[1], memory_mib=96) == 112
 
 
 def test_a_start_swaps_no_disk_for_an_older_one(cluster: Cluster, nodes: list[Node]) -> None:

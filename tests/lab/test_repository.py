@@ -126,20 +126,31 @@ def test_a_refused_file_names_the_disks_that_it_swaps(cluster):
     define("root", "data")
     assert "swap default/data for the older default/old-data;" in refusal(lambda: define("new-root", "old-data")).text
     assert "swap default/data for the older default/old-data;" in refusal(lambda: define("old-data", "root")).text
-    mark = cluster.mark()
-    define("root")
-    assert any("default/data is detached" in event for event in cluster.events(mark))
 
 
-def test_an_earlier_file_takes_no_disk_from_a_guest(cluster):
-    for volume in ("kept-root", "kept-data"):
+def test_a_file_that_never_ran_leaves_no_trace(cluster):
+    def define(*volumes, **wishes):
+        cluster.ask("resource", "define", "kept", "-", stdin=bare_guest("kept", *volumes, **wishes))
+        return [disk["volume"] for disk in cluster.guest("kept")["spec"]["disks"]]
+
+    def run():
+        cluster.ask("guest", "start", "kept", "--force")
+        cluster.ask("guest", "stop", "kept", "--now", "--force")
+
+    for volume in ("system", "removed", "added", "newest"):
         cluster.ask("volume", "create", volume, "1M")
-    cluster.ask("resource", "define", "kept", "-", stdin=bare_guest("kept", "kept-root"))
-    cluster.ask("guest", "start", "kept", "--force")
-    cluster.ask("guest", "stop", "kept", "--now", "--force")
-    for volumes in (["kept-root", "kept-data"], ["kept-root"]):
-        cluster.ask("resource", "define", "kept", "-", stdin=bare_guest("kept", *volumes))
-        assert len(cluster.guest("kept")["spec"]["disks"]) == 2
+    define("system", "removed")
+    run()
+    cluster.ask("guest", "disk", "remove", "kept", "removed", "--force")
+    cluster.ask("guest", "disk", "add", "kept", "added", "--force")
+    mark = cluster.mark()
+    assert define("system", "newest") == ["system", "newest"]
+    assert any("default/added is detached" in event for event in cluster.events(mark))
+    assert define("system", "removed") == ["system", "added"]       # another host's unchanged file
+    define("system", "newest")
+    assert define("system", "added") == ["system", "added"]         # no swap: it never had the newest
+    run()
+    assert define("system", "removed") == ["system", "added"]
 
 
 def test_a_dry_run_names_all_backups_that_a_deletion_takes(cluster, nas):

@@ -126,6 +126,7 @@ static void fill_guest(struct model *m)
 	EMPTY(g->snapshots);
 	vec_push(&g->snapshots, (struct guest_snapshot){ "s1", 4, filled_definition(g), "patch" });
 	g->next = filled_definition(g);
+	g->fallback = filled_definition(g);
 	g->change.now = filled_definition(g);
 	g->change.then = filled_definition(g);
 	map_put(m->guests, g->name, g);
