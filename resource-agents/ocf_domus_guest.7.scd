@@ -32,9 +32,9 @@ The file can be out of date after *domus backup restore --pool*, or after *domus
 To make such a swap on purpose, for example to undo a restore:
 
 . Stop the resource, and wait until it has stopped. Step 3 would take the disks from a running guest.
-. Name the volumes that you want in the file, on every node, and add an empty line. A text that the file has had before is ignored, and the guest would start without these disks.
+. Name the volumes that you want in the file, on every node. Give it a text that it has never had, for example with more empty lines. An earlier text is ignored, and the guest would start without these disks.
 . Run *domus guest disk remove* _GUEST_ _POOL_/_VOLUME_ *--force* for each disk that they replace. Its data stays.
-. Run *crm_resource --cleanup -r* _RESOURCE_, and start the resource.
+. Run *crm_resource --cleanup -r* _RESOURCE_, and start the resource. Check its disks with *domus guest show*.
 
 # PARAMETERS
 
@@ -42,6 +42,7 @@ To make such a swap on purpose, for example to undo a restore:
 	Absolute path of the guest's definition, a JSON file as in *domus-guest*(5). A changed file takes effect at the next start. The ledger (the replicated cluster database) keeps the checksums of the last
 	32 files, and ignores one that a later file has replaced: it is another node's old copy. To return to an earlier text, add an empty line to it.
 	A file that the guest has never run with replaces no other. So after a typo on one node, a node with an unchanged file starts the guest with the definition that it had before.
+	Until that start, the failed file is the guest's definition. A backup takes the disks that it names, and a change with *--force* makes it permanent. So correct the file and start the guest first.
 
 *name*
 	The guest's name. Default: the one in *config*, else the resource's. Without *config* the guest must be defined in Domus.
