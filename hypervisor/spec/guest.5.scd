@@ -224,8 +224,8 @@ A new host kernel can stop offering a flag. If no running node offers the flag, 
 
 A node without KVM offers only old models, so all new guests get an old model. Systems that need x86-64-v3 do not boot on it, and *guest install* warns about that. *cpu=Haswell* gives one guest a newer model.
 
-*cpu* may also name any QEMU model, such as "host" or "Haswell,+aes". If a node lacks that model or a bridge, Domus warns, but may still start the guest there.
-A guest is never placed on a node that lacks the UEFI, TPM or machine type that it needs. *node show --json* lists what a node *offers*.
+*cpu* may also name any QEMU model, such as "host" or "Haswell,+aes". If a node lacks that model, Domus warns, but may still start the guest there.
+A guest is never placed on a node that lacks the UEFI, TPM, machine type or bridge that it needs. *node show --json* lists what a node *offers*.
 
 A running guest, or its saved memory, moves only to a node that has:
 
