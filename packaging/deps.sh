@@ -24,7 +24,7 @@ build="gcc libc6-dev make pkg-config python3 libglib2.0-dev libqb-dev libcpg-dev
 tests="libcmocka-dev clang-format-22 clang-tidy-22 flake8 mypy codespell shellcheck binutils openssl openssh-client openssh-server zsh chromium"
 lab="corosync python3-pytest python3-pytest-xdist python3-hypothesis nftables iproute2 util-linux procps qemu-system-x86 qemu-utils cpio
 	xz-utils zstd pacemaker pacemaker-cli-utils resource-agents libxml2-utils bubblewrap curl qemu-block-extra tgt
-	ovmf swtpm busybox-static systemd python3-jsonschema python3-websocket"
+	ovmf swtpm busybox-static systemd strace python3-jsonschema python3-websocket"
 installing="libosinfo-1.0-dev osinfo-db libcrypt-dev xorriso mtools grub-common grub-pc-bin grub-efi-amd64-bin"
 # The other side of answer files and machines. cloud-init itself is only unpacked: it would change this host's boot.
 validating="python3-yaml python3-jinja2 python3-jsonpatch python3-configobj python3-netifaces python3-requests virtinst"

@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import os
 import signal
+import subprocess
 from typing import Callable, Iterator
 
 import pytest
@@ -37,6 +38,21 @@ def test_hanging_place(guest: Kept) -> None:
     assert "taken nothing" in guest.outcome()["failed"] and guest.do("show")["state"] == "running"
     assert guest.again() == [True]
     restored(guest)
+
+
+def test_sync_fails_during_the_copy(cluster: Cluster) -> None:
+    """Only the writer's syncing thread calls fdatasync. The delay moves its error past the last write."""
+    guest = Kept(cluster, "unsynced", mib=128, guest_agent=True)
+    for delay in ("", ":delay_exit=5s"):
+        guest.freezing()
+        inject = ["strace", "-f", "-o", "/dev/null", "-e", "trace=fdatasync", "-e", f"inject=fdatasync:error=EIO{delay}"]
+        with subprocess.Popen([*inject, "-p", str(guest.keepers("backup-writer")[0])], stderr=subprocess.PIPE, text=True) as strace:
+            assert "attached" in strace.stderr.readline()
+            guest("rm /slow")
+            assert "Input/output error" in guest.outcome()["failed"]
+        assert not list(guest.place.glob("*/*/backup.json"))
+    assert guest.again() == [False]
+    guest.do("destroy")
 
 
 def test_helpers_end(guest: Kept) -> None:
