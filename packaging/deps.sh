@@ -39,7 +39,7 @@ systems="mmdebstrap bubblewrap e2fsprogs dnsmasq-base debian-installer-$release-
 systems="$systems virt-v2v nbdkit libnbd-bin linux-image-cloud-amd64"
 ocf="libvirt-daemon libvirt-daemon-driver-qemu libvirt-clients"
 web="mmdebstrap e2fsprogs postgresql-client"
-files="guestfish linux-image-cloud-amd64 e2fsprogs strace"
+files="guestfish linux-image-cloud-amd64 e2fsprogs"
 # Debian 13 has split two of these.
 clients="prometheus fence-agents python3-requests nginx-light ansible-core wrk restic"
 [ "$release" = 12 ] || clients="$clients promtool fence-agents-redfish"
