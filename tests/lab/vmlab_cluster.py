@@ -7,7 +7,7 @@ import pytest
 
 from labproc import wait_for
 from vmlab import Machine
-from vmlab_product import DISK, domus, form, start_agent
+from vmlab_product import DISK, creations_held, domus, form, start_agent
 
 EVENTS = "/opt/domus events --after 0"
 
@@ -59,9 +59,10 @@ def test_a_group_with_another_name_is_the_same(cluster: list[Machine]) -> None:
 def test_an_agent_that_dies_in_a_creation_ends_it_in_its_next_life(cluster: list[Machine]) -> None:
     """Nobody sees the volume before it is whole."""
     first, second = cluster         # the first one does it, since nobody else is at the pool
-    second.sh("/opt/domus volume create fast/big 64M --no-wait")
-    wait_for(lambda: "old-from" in second.sh("lvs --noheadings -o tags vg0"), 60, "the volume begins to be")
-    first.sh("pkill -9 domus-agentd")
+    with creations_held(first):
+        second.sh("/opt/domus volume create fast/big 64M --no-wait")
+        wait_for(lambda: "old-from" in second.sh("lvs --noheadings -o tags vg0"), 60, "the volume begins to be")
+        first.sh("pkill -9 domus-agentd")
     assert volumes(second) == {"big": "creating"}
     start_agent(first)
     wait_for(lambda: volumes(second) == {"big": "ready"}, 120, "the volume becomes ready", 0.5)

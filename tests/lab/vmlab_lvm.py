@@ -16,6 +16,7 @@ import pytest
 
 from labproc import wait_for
 from vmlab import Machine, Result
+from vmlab_product import creations_held
 
 STORAGE = "/opt/vmlab-storage vg0"
 DISK = "/dev/disk/by-id/wwn-0x5000c50000000000"
@@ -102,9 +103,10 @@ def test_the_hosts_settings_change_nothing(machines: list[Machine]) -> None:
 def test_a_creation_that_was_killed_is_begun_anew(machines: list[Machine]) -> None:
     """Whatever it left cannot be mapped, is not listed, and does not stand in the way; another node can do it."""
     n1, n2 = machines
-    n1.start(f"{STORAGE} create half 128")
-    wait_for(lambda: "half" in n1.sh("lvs --noheadings -o name vg0"), 60, "the volume begins to be")
-    n1.sh("kill -9 $(pidof vmlab-storage)")
+    with creations_held(n1):
+        n1.start(f"{STORAGE} create half 128")
+        wait_for(lambda: "half" in n1.sh("lvs --noheadings -o name vg0"), 60, "the volume begins to be")
+        n1.sh("kill -9 $(pidof vmlab-storage)")
     assert "not come to an end" in refused(n1, f"map half {next(epochs)}")
     assert order(n1, "list").startswith("done")
     order(n1, "create half 128")

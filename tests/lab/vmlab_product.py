@@ -3,8 +3,10 @@
 
 from __future__ import annotations
 
+import contextlib
 import json
 import shlex
+from typing import Iterator
 
 from labproc import wait_for
 from labtext import corosync_conf
@@ -30,6 +32,17 @@ ip addr add "$address" dev br0
 def domus(machine: Machine, words: str) -> dict | list:
     """Runs domus there; it has to succeed."""
     return json.loads(machine.sh(f"/opt/domus {words} --json", ORDER_S))["result"]
+
+
+@contextlib.contextmanager
+def creations_held(machine: Machine) -> Iterator[None]:
+    """A new volume stays incomplete: the program that clears it waits until the block ends."""
+    waiting = shlex.quote('#!/bin/sh\nwhile [ -e "$0.real" ]; do sleep 0.1; done; exec "$0" "$@"\n')
+    machine.sh(f"cd /sbin && mv blkdiscard blkdiscard.real && printf %s {waiting} >blkdiscard && chmod +x blkdiscard")
+    try:
+        yield
+    finally:
+        machine.sh("mv /sbin/blkdiscard.real /sbin/blkdiscard")
 
 
 def start_agent(machine: Machine) -> None:
