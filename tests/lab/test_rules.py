@@ -116,7 +116,6 @@ def test_a_site_is_switched_off(cluster: Cluster) -> None:
     assert not last.guests()
     for name in ("n1", "n2"):
         cluster.lab.boot(name)
-    cluster.wait_guest("web1", state="running")
-    assert cluster.guest("web1")["node"] != "n3"
-    assert cluster.page("web1", other_than=before.boot).boot != before.boot
+    assert cluster.page("web1", other_than=before.boot).boot != before.boot     # until n3 reports, the ledger has the old run
+    assert cluster.wait_guest("web1", state="running")["node"] != "n3"
     cluster.ask("node", "activate", "n3")
