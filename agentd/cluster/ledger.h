@@ -25,7 +25,7 @@
  * an entry or a part of a snapshot only when the state says that all do, for good (ledger_set_level). What is to be done when this
  * number rises stands in agentd/HACKING.md.
  */
-#define LEDGER_VERSION	      9
+#define LEDGER_VERSION	      10
 #define LEDGER_VERSION_OLDEST 4
 
 /*

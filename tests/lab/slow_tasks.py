@@ -160,6 +160,6 @@ def test_beside_agents_of_the_last_release(make_lab, build):
         if updated.name != "n3":
             assert domus(updated, "task", "list") == []
             assert refusal(lambda: domus(updated, "user", "create", "anna")).status == REFUSED
-    wait_for(lambda: cluster.ask("status")["level"] == 9, 20, "the level does not rise")
+    wait_for(lambda: cluster.ask("status")["level"] >= 9, 20, "the level does not rise")
     run(lab.nodes[0], "guest clone gold new; user create anna")
     assert [task["kind"] for task in domus(lab.nodes[0], "task", "list")] == ["clone"]

@@ -132,7 +132,7 @@ def test_from_the_last_release(make_lab: Callable[..., Lab], build: Path) -> Non
         cluster.settle()
         assert cluster.run("web1", on=target).boot == boot
         wait_for(lambda: domus(n1.node, "top")[0]["usage"], 30, f"n1 has no figures of {target}")
-    wait_for(lambda: cluster.ask("status")["level"] == 9, 20, "the level does not rise")
+    wait_for(lambda: cluster.ask("status")["level"] >= 9, 20, "the level does not rise")
     expect(n1.update(), 0, "the update is done")
     assert cluster.page().boot == boot
 
@@ -156,7 +156,7 @@ def test_machines_of_the_last_release(make_lab: Callable[..., Lab], build: Path)
     assert runs.do("migrate", "n2")["layout"] == 2
     cluster.node("n1").install(None)
     cluster.node("n1").agent("restart")
-    wait_for(lambda: cluster.settle()["level"] == 9, 60, "the level does not rise")
+    wait_for(lambda: cluster.settle()["level"] >= 9, 60, "the level does not rise")
     saved.do("start", "--on", "n2")
     for guest, boot in zip((runs, saved), boots):
         assert (guest.do("migrate", "n3")["layout"], guest.boot()) == (2, boot)

@@ -65,7 +65,7 @@ def test_update_under_a_running_guest(make_lab: Callable[..., Lab], old_agent: P
                 cluster.ask("guest", "migrate", "web1", target)
                 cluster.wait_guest("web1", state="running", node=target)
             assert cluster.page("web1").boot == boot
-    wait_for(lambda: cluster.ask("status")["level"] == 9, 20, "the level does not rise")
+    wait_for(lambda: cluster.ask("status")["level"] >= 9, 20, "the level does not rise")
     wait_for(lambda: {device["trust"] for device in cluster.ask("fence", "list")} == {"answers"}, 20, "devices of before are not asked")
     added = cluster.ask("guest", "disk", "add", "web1", "1M")
     assert (added["layout"], added["changed"], len(added["pending"])) == (1, [], 1)
@@ -96,7 +96,7 @@ def test_what_a_released_version_stored(make_lab: Callable[..., Lab]) -> None:
     old = {event["seq"]: event["text"] for event in told("events")["events"]}
     new = {event["seq"]: event["text"] for event in cluster.ask("events", "--after", "0")["events"]}
     assert old.items() <= new.items()
-    wait_for(lambda: cluster.ask("status")["level"] == 9, 20, "the level does not rise")
+    wait_for(lambda: cluster.ask("status")["level"] >= 9, 20, "the level does not rise")
     for name, words in ANSWERS.items():
         said = json.loads(lab.node("n1").exec("domus", *words, "--json", check=False).stdout)
         lost = keys(json.loads((STORED / f"json_{name}.json").read_text())) - keys(said)

@@ -285,7 +285,7 @@ static void test_from_the_future(void **state)
 	world_run(w, S);
 	for (uint32_t n = 1; n <= 3; n++)
 		assert_true(world_engine(w, n)->stuck);
-	assert_non_null(strstr(world_trace(w), "speak version 10, this one up to 9: update it"));
+	assert_non_null(strstr(world_trace(w), "speak version 11, this one up to 10: update it"));
 	world_agent_kill(w, 2);
 	last = w->nodes[2].disk.image.entries.n;
 	world_agent_start(w, 2);

@@ -259,7 +259,7 @@ static void test_other_versions(void **state)
 
 		ledger_msg_out(&m, &b);
 		for (int version = 0; version < 256; version++) {
-			bool known = version == 3 || ((version >= 4 && version <= 9) && type != MSG_STATE);
+			bool known = version == 3 || ((version >= 4 && version <= 10) && type != MSG_STATE);
 
 			b.data[0] = (char)version;
 			assert_int_equal(ledger_msg_in(b.data, b.len, &back) == -EPROTONOSUPPORT, !known);
