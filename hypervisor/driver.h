@@ -154,6 +154,7 @@ struct snapshot_params {
 	char name[SPEC_NAME_MAX];
 	uint64_t disks;				/* a bit for each that is an image, by its slot */
 	bool take;				/* else it is forgotten */
+	bool freeze;				/* the guest agent freezes the file systems for that moment, if it answers */
 	/* for each of SPEC_DRIVES_MAX the file or device that it is copied to, which is as large as the disk; or NULL. The caller's */
 	const char *const *copies;
 	driver_progress_fn *progress;		/* of the copies, with the ctx of @done */
@@ -185,7 +186,7 @@ struct driver_ops {
 	/* Runs the vCPUs of a CREATED, PAUSED, FROZEN or IO_ERROR domain (the failed I/O is tried again). The gate is the caller's, at this very moment. */
 	int (*cont)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
 	int (*pause)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
-	/* Asks the guest to power off (ACPI). Done = asked. */
+	/* Asks the guest to power off, by ACPI and through its agent. Done = asked. */
 	int (*shutdown)(void *drv, struct domain *d, driver_done_fn *done, void *ctx, struct err *ret_err);
 	/* Ends the process for good. DOMAIN_EV_GONE comes first, then @done. Allowed in every state, twice too. A step under way
 	 * fails with -ECHILD. */

@@ -10,6 +10,8 @@ enum mirror_action {
 	MIRROR_BEGIN,
 	/* Updates mirror_progress in domain_info. Fails if a copy has failed. */
 	MIRROR_LOOK,
+	/* The guest agent freezes the file systems, if it answers. They thaw when the guest runs after the next action. */
+	MIRROR_FREEZE,
 	/* For a guest that stands still. On success each target equals its disk, is flushed, and is closed. */
 	MIRROR_FINISH,
 	/*
@@ -29,7 +31,7 @@ struct mirror_target {
 	bool sparse;
 };
 
-/* The caller's, and needed only during the call. LOOK and CLEAR read nothing but @action. */
+/* The caller's, and needed only during the call. LOOK, FREEZE and CLEAR read nothing but @action. */
 struct mirror_params {
 	enum mirror_action action;
 	struct mirror_target targets[SPEC_DRIVES_MAX];

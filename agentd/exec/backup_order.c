@@ -92,6 +92,14 @@ static void put_repository(const struct exec *x, const struct guest *g, const st
 			   w);
 }
 
+bool guest_wants_freeze(const struct guest *g)
+{
+	_cleanup_(spec_freep) struct guest_spec *spec = NULL;
+
+	return g && g->guest_agent && g->ready && g->state == GUEST_RUNNING &&
+	       spec_parse(g->spec, strlen(g->spec), &spec, NULL) == 0 && !spec->no_backup_freeze;
+}
+
 void backup_order(const struct exec *x, const struct guest *g, const struct guest_spec *spec,
 		  char *const *paths, struct buf *out)
 {
@@ -111,9 +119,7 @@ void backup_order(const struct exec *x, const struct guest *g, const struct gues
 	jsonw_kv_bool(&w, "full", g->backups->full);
 	/* An earlier agent would delete the base of such a backup. */
 	jsonw_kv_bool(&w, "may_compare", m->level >= 9);
-	jsonw_kv_bool(&w, "freeze",
-		      !spec->no_backup_freeze && g->guest_agent && g->ready &&
-			      g->state == GUEST_RUNNING);
+	jsonw_kv_bool(&w, "freeze", guest_wants_freeze(g));
 	jsonw_key(&w, "manifest");
 	jsonw_object(&w);
 	jsonw_kv_str(&w, "guest", g->name);

@@ -68,7 +68,7 @@ struct job {
 	char refusal[ERR_TEXT_MAX];	/* not empty: it is being taken back, for this reason */
 	struct {
 		bool holds;		/* the guest must not run any more */
-		bool has_looked, is_switching, has_switched;
+		bool has_looked, has_frozen, is_switching, has_switched;
 		unsigned per_cent, failures;
 	} mirror;
 	/* of volumes: */
@@ -321,6 +321,8 @@ bool move_way(const struct exec *x, const struct guest *g, struct stream_way *re
 void backups_follow(struct exec *x);
 bool backup_gives_way(struct exec *x, const char *guest);	/* true: its backup is still ending */
 void step_backup(struct job *j);
+/* Whether the guest agent is to freeze the file systems for a backup, a snapshot or a clone. */
+bool guest_wants_freeze(const struct guest *g);
 /* @paths: of a stopped guest's volumes; else NULL. */
 void backup_order(const struct exec *x, const struct guest *g, const struct guest_spec *spec, char *const *paths, struct buf *out);
 

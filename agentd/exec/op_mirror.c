@@ -125,13 +125,17 @@ static void report_progress(struct job *j, unsigned per_cent)
 	j->x->conf.events->report(j->x->conf.ctx, &c);
 }
 
+/* A disk that moves stays with its guest, so only a clone needs clean file systems. */
 static void finish(struct job *j, const struct guest *g, const struct local *l)
 {
 	j->mirror.holds = true;
-	if (local_state(j->x, l) == DOMAIN_RUNNING)
-		set_running(j, l, false);
-	else
+	if (local_state(j->x, l) != DOMAIN_RUNNING)
 		j->copied = act_on_targets(j, g, l, MIRROR_FINISH);
+	else if (!g->mirror->moves && !j->mirror.has_frozen && guest_wants_freeze(g))
+		j->mirror.has_frozen =
+			act(j, l, &(struct mirror_params){ .action = MIRROR_FREEZE });
+	else
+		set_running(j, l, false);
 }
 
 /* A replicated target counts only when its second copy has caught up too. */

@@ -176,6 +176,7 @@ static int tell_snapshot(struct job *j, struct local *l, struct err *ret_err)
 	struct snapshot_params params = { .take = j->op.kind == OP_SNAPSHOT_CREATE, .copies = copies, .progress = copies_move_on };
 	const struct volume *v;
 
+	params.freeze = params.take && local_state(j->x, l) == DOMAIN_RUNNING && guest_wants_freeze(model_guest(j->x->conf.model, j->op.guest));
 	for (size_t i = 0; i < SPEC_DRIVES_MAX && (v = volume_after(j, i)); i++) {
 		int disk = disk_of(j, v);
 

@@ -18,7 +18,7 @@ struct domain *qemu_domain_new(struct qemu *q, const struct qemu_record *record)
 
 	d->q = q;
 	d->record = *record;
-	d->pidfd = d->words = -1;
+	d->pidfd = d->words = d->shutdown_port = -1;
 	d->info.uuid = record->uuid;
 	STRCPY(d->info.name, record->name);
 	d->info.epoch = record->epoch;
@@ -48,12 +48,13 @@ void qemu_domain_free(struct domain *d)
 	qemu_taps_close(&d->taps);
 	qemu_send_forget(d);
 	qemu_ping_forget(d);
+	qemu_quiesce_forget(d);
 	qemu_change_forget(d);
 	qemu_relock_forget(d);
 	stream_in_close(d->listening);
 	env_cancel(&d->q->env, &d->timer);
 	env_cancel(&d->q->env, &d->look);
-	env_cancel(&d->q->env, &d->press);
+	qemu_press_forget(d);
 	env_cancel(&d->q->env, &d->copies.timer);
 	env_cancel(&d->q->env, &d->mirror.timer);
 	env_cancel(&d->q->env, &d->adopt_deadline);

@@ -16,7 +16,8 @@ struct keeper {
 	char *stem;
 	bool sweeps;
 	int line, far_end;
-	keeper_done_fn *done;
+	keeper_done_fn *done; /* NULL: it is abandoned */
+	void (*spoke)(void *ctx);
 	void *ctx;
 };
 
@@ -25,6 +26,18 @@ void qemu_keep_stop(struct keeper *k)
 	if (k->line >= 0)
 		close(k->line);
 	k->line = -1;
+}
+
+void qemu_keep_listen(struct keeper *k, void (*spoke)(void *ctx))
+{
+	k->spoke = spoke;
+}
+
+void qemu_keep_abandon(struct keeper *k)
+{
+	k->done = NULL;
+	k->spoke = NULL;
+	qemu_keep_stop(k);
 }
 
 static void keeper_free(struct keeper *k)
@@ -56,7 +69,17 @@ static void ended(void *ctx, const struct child_end *end)
 			was.sweeps     ? "its node was frozen meanwhile"
 			: end->out_len ? end->out
 				       : "domus-keep was killed");
-	was.done(was.ctx, &err, err.code ? "" : end->out);
+	if (was.done)
+		was.done(was.ctx, &err, err.code ? "" : end->out);
+}
+
+static void said(void *keeper, const char *text, size_t len)
+{
+	const struct keeper *k = keeper;
+
+	(void)text, (void)len;
+	if (k->spoke)
+		k->spoke(k->ctx);
 }
 
 static int spawn(struct keeper *k, const char *order, struct err *ret_err)
@@ -64,9 +87,12 @@ static int spawn(struct keeper *k, const char *order, struct err *ret_err)
 	const struct qemu *q = k->q;
 	_cleanup_(buf_free) struct buf program = { 0 };
 	const char *argv[] = { NULL, k->stem ?: "", NULL };
-	const struct child_spec spec = {
-		.argv = argv, .input = order, .fds = &k->far_end, .n_fds = 1, .writes = true
-	};
+	const struct child_spec spec = { .argv = argv,
+					 .input = order,
+					 .fds = &k->far_end,
+					 .n_fds = 1,
+					 .writes = true,
+					 .said = said };
 
 	buf_printf(&program, "%.*s/domus-keep", (int)(strrchr(q->launcher, '/') - q->launcher),
 		   q->launcher);

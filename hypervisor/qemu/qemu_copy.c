@@ -189,6 +189,7 @@ void qemu_copies_end(struct domain *d, qmp_done_fn *closed)
 void qemu_snapshot_stop(void *drv, struct domain *d)
 {
 	(void)drv;
+	qemu_quiesce_release(d);
 	if (d->copies.waiter.done || (d->step == STEP_SNAPSHOT && d->copies.disks))
 		fails(d, -ECANCELED, "cancelled");
 }

@@ -30,15 +30,21 @@ static unsigned next_disk(const struct domain *d, unsigned from)
 	return from;
 }
 
-static void taken(void *ctx, const struct err *err, const struct json_t *data)
+static void thawed(struct domain *d, const struct err *err)
 {
-	struct domain *d = ctx;
-
-	(void)data;
 	if (d->copies.disks)
 		qemu_copies_follow(d, err);
 	else
 		qemu_step_done(d, err);
+}
+
+static void taken(void *ctx, const struct err *err, const struct json_t *data)
+{
+	(void)data;
+	if (((struct domain *)ctx)->snapshot.freeze)
+		qemu_quiesce_end(ctx, err, thawed);
+	else
+		thawed(ctx, err);
 }
 
 /*
@@ -72,6 +78,16 @@ static void take(struct domain *d)
 	qmp_conn_call_slow(d->qmp, "transaction", buf_cstr(&args), taken, d);
 }
 
+static void frozen(struct domain *d, const struct err *err)
+{
+	if (err->code)
+		taken(d, err, NULL);
+	else if (!d->qmp)
+		taken(d, &(struct err){ .code = -ENOTCONN, .text = "its QEMU does not listen" }, NULL);
+	else
+		take(d);
+}
+
 static void forget_next(struct domain *d);
 
 /* QEMU has no code of its own for one that is not there. */
@@ -82,7 +98,7 @@ static void forgotten(void *ctx, const struct err *err, const struct json_t *dat
 
 	(void)data;
 	if (err->code && !gone) {
-		taken(d, err, data);
+		thawed(d, err);
 		return;
 	}
 	d->snapshot_disk++;
@@ -98,6 +114,8 @@ static void forget_next(struct domain *d)
 	if (d->snapshot_disk < 64) {
 		buf_printf(&args, "{\"device\":\"disk%u\",\"name\":\"s-%s\"}", d->snapshot_disk, d->snapshot.name);
 		qmp_conn_call_slow(d->qmp, "blockdev-snapshot-delete-internal-sync", buf_cstr(&args), forgotten, d);
+	} else if (d->snapshot.take && d->snapshot.freeze) {
+		qemu_quiesce_begin(d, frozen);
 	} else if (d->snapshot.take) {
 		take(d);
 	} else {

@@ -109,6 +109,15 @@ struct qemu_copies {
 
 typedef void qemu_then_fn(struct domain *d, const struct err *err);
 
+/* A freeze of the guest's file systems. */
+struct qemu_quiesce {
+	struct keeper *keeper; /* NULL: no thaw is owed */
+	qemu_then_fn *then;
+	bool ends; /* @then waits for the thaw, not for the freeze */
+	struct err result;
+	struct env_timer *timer; /* tells that no keeper could be started */
+};
+
 /* A plan that is being carried out. */
 struct qemu_change {
 	qemu_plan plan;
@@ -146,6 +155,7 @@ struct domain {
 	void (*when_awake)(struct domain *d); /* while it is woken for a step */
 	struct env_timer *press;	      /* of its power button, once more */
 	unsigned int presses;		      /* to come */
+	int shutdown_port;		      /* has carried guest-shutdown; or -1 */
 	/* Once the process is no more, while what it wrote may still be on its way: */
 	bool ended;
 	char end[ERR_TEXT_MAX];       /* why it ended */
@@ -187,6 +197,7 @@ struct domain {
 	} ping;
 	struct usage usage;		/* while VISIT_USAGE gathers it */
 	struct qemu_copies copies;
+	struct qemu_quiesce quiesce;
 	struct {
 		size_t jobs;		/* that were begun */
 		enum mirror_action action;
@@ -286,7 +297,18 @@ bool qemu_tpm_end(const struct domain *d); /* kills the guest's swtpm; true once
 /* qemu_backup_worker.c */
 int qemu_keep(void *drv, struct domain *d, const char *order, keeper_done_fn *done, void *ctx, struct keeper **ret, struct err *ret_err);
 void qemu_keep_stop(struct keeper *k);
+void qemu_keep_listen(struct keeper *k, void (*spoke)(void *ctx)); /* called whenever it has printed something */
+void qemu_keep_abandon(struct keeper *k); /* stops it; nothing is called any more */
 void qemu_keepers_forget(struct qemu *q); /* they clear up by themselves */
+
+/* qemu_quiesce.c. Each @then is called once, unless the process ends. */
+/* Calls @then when the file systems are frozen, or the guest has not done it. It gets an error only if the guest could not be asked. */
+void qemu_quiesce_begin(struct domain *d, qemu_then_fn *then);
+/* Begins the thaw. A paused guest carries it out as soon as it runs. */
+void qemu_quiesce_release(struct domain *d);
+/* Thaws, if that is owed, and then passes on @err, or else a failure of the thaw; maybe from inside. */
+void qemu_quiesce_end(struct domain *d, const struct err *err, qemu_then_fn *then);
+void qemu_quiesce_forget(struct domain *d); /* the thaw still happens */
 
 /* qemu_slice.c: see slice.h. */
 bool qemu_slice_freezes(const struct qemu *q); /* no QEMU may answer before the thaw */
@@ -371,8 +393,9 @@ void qemu_left_end(struct domain *d, const char *why);
 /* qemu_wake.c: guests that sleep. */
 /* Wakes one that has suspended itself; then, in any case, calls @then. */
 void qemu_wake(struct domain *d, void (*then)(struct domain *d));
-/* The power button was pressed: presses it again now and then, for as long as the guest runs. */
+/* The power button was pressed: asks the guest agent too, and repeats both now and then, for as long as the guest runs. */
 void qemu_press_on(struct domain *d);
+void qemu_press_forget(struct domain *d);
 
 /* qemu_port.c: whether the guest says that it is ready. */
 void qemu_port_ask(struct domain *d);

@@ -218,6 +218,26 @@ static void plan_switch(struct domain *d, const struct mirror_params *p)
 	qemu_mirror_plan_switch(&a, p->targets[0].drive, &d->change.plan);
 }
 
+static void thawed(struct domain *d, const struct err *err)
+{
+	d->mirror.until = mono_add(env_now(&d->q->env), PATIENCE_S * US_PER_S);
+	planned(d, err);
+}
+
+/* True: the action goes on from there. Only a guest that runs can confirm its thaw. */
+static bool freeze_or_thaw(struct domain *d)
+{
+	if (d->mirror.action == MIRROR_FREEZE) {
+		qemu_quiesce_begin(d, qemu_step_done);
+		return true;
+	}
+	qemu_quiesce_release(d);
+	if (d->mirror.action != MIRROR_CLEAR || d->info.state != DOMAIN_RUNNING)
+		return false;
+	qemu_quiesce_end(d, &(struct err){ 0 }, thawed);
+	return true;
+}
+
 int qemu_mirror(void *drv, struct domain *d, const struct mirror_params *params,
 		driver_done_fn *done, void *ctx, struct err *ret_err)
 {
@@ -232,6 +252,8 @@ int qemu_mirror(void *drv, struct domain *d, const struct mirror_params *params,
 		return r;
 	d->mirror.action = params->action;
 	d->mirror.until = mono_add(env_now(&q->env), PATIENCE_S * US_PER_S);
+	if (freeze_or_thaw(d))
+		return 0;
 	if (params->action == MIRROR_BEGIN) {
 		d->info.mirror = (struct mirror_progress){ 0 };
 		d->mirror.jobs =

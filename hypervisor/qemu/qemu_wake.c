@@ -6,13 +6,41 @@
  *
  * Linux has a lighter sleep (s2idle) that no machine can forbid, and of which QEMU knows nothing. A press of the power button ends it, and is
  * taken for nothing else, as it is by a guest that is just waking up. So the button is pressed again until the guest is off. Who is
- * shutting down already does not mind. */
+ * shutting down already does not mind.
+ *
+ * A guest may also ignore the button, as a locked Windows does. So its agent is asked too. */
 #include "qemu_int.h"
 
+#include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
 
 #define PRESS_US    (3 * US_PER_S)
 #define PRESSES_MAX 15
+
+/* The byte 0xff ends a half question. The agent does not answer a success. */
+#define GUEST_SHUTDOWN "\xff{\"execute\":\"guest-shutdown\"}\n"
+
+static void close_port(struct domain *d)
+{
+	if (d->shutdown_port >= 0)
+		close(d->shutdown_port);
+	d->shutdown_port = -1;
+}
+
+/* QEMU may drop what a client has sent before it hung up, so the socket stays open until the next press. */
+static void ask_agent(struct domain *d)
+{
+	_cleanup_(mem_freep) char *path = qemu_path(d->q->dir, &d->info.uuid, QEMU_PORT_SOCKET);
+
+	close_port(d);
+	if (d->info.ready != DOMAIN_READY)
+		return;
+	d->shutdown_port = qmp_conn_socket(path, NULL);
+	if (d->shutdown_port >= 0)
+		send(d->shutdown_port, GUEST_SHUTDOWN, strlen(GUEST_SHUTDOWN), MSG_NOSIGNAL);
+}
 
 static void press(void *ctx);
 
@@ -22,15 +50,18 @@ static void pressed(void *ctx, const struct err *err, const struct json_t *data)
 
 	(void)err;
 	(void)data;
-	if (d->presses && d->info.state == DOMAIN_RUNNING)
-		env_timer(&d->q->env, &d->press, PRESS_US, press, d);
+	if (d->info.state != DOMAIN_RUNNING)
+		return;
+	ask_agent(d);
+	env_timer(&d->q->env, &d->press, PRESS_US, press, d);
 }
 
 static void press(void *ctx)
 {
 	struct domain *d = ctx;
 
-	if (d->info.state != DOMAIN_RUNNING || !d->qmp)
+	close_port(d);
+	if (!d->presses || d->info.state != DOMAIN_RUNNING || !d->qmp)
 		return;
 	d->presses--;
 	qmp_conn_call(d->qmp, "system_powerdown", NULL, pressed, d);
@@ -39,7 +70,14 @@ static void press(void *ctx)
 void qemu_press_on(struct domain *d)
 {
 	d->presses = PRESSES_MAX;
+	ask_agent(d);
 	env_timer(&d->q->env, &d->press, PRESS_US, press, d);
+}
+
+void qemu_press_forget(struct domain *d)
+{
+	env_cancel(&d->q->env, &d->press);
+	close_port(d);
 }
 
 /* If it could not be woken the step is tried all the same, and says what is wrong. */

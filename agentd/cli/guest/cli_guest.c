@@ -393,7 +393,7 @@ const struct cli_verb cli_guest_verbs[] = {
 	{ "undefine", "GUEST...", 1, CLI_GUESTS, OPT(IF_REVISION) | OPT(FORCE), "remove a stopped guest, and keep its volumes", guest_undefine, 0 },
 	{ "start", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(ON) | OPT(FORCE), "start it on the best node, and keep it running", run_start,
 	  0 },
-	{ "stop", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "shut it down by ACPI; power it off after a timeout",
+	{ "stop", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "shut it down; power it off after a timeout",
 	  run_stop, 0 },
 	{ "shutdown", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(FORCE) | OPT(NOW), "same as stop", run_stop, 0 },
 	{ "destroy", "GUEST...", 1, CLI_GUESTS, CONDITIONS | OPT(NO_WAIT) | OPT(FORCE), "power it off at once, like stop --now; it deletes nothing", run_stop, OPT(NOW) },

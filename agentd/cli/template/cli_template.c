@@ -43,8 +43,11 @@ static int next_version(struct cli *cli, const char *name, int64_t *ret_number)
 static int warn_of_state(struct change *c)
 {
 	const json_t *g = c->before.result;
+	bool freezes = cli_bool(g, "ready") && !strcmp(cli_str(g, "state"), "running") &&
+		       !json_is_false(json_object_get(c->spec, "backup_freeze"));
 
-	if ((*cli_str(g, "node") || json_object_get(g, "saved")) && !cli_flag(c->cli, OPT_SNAPSHOT))
+	if ((*cli_str(g, "node") || json_object_get(g, "saved")) && !freezes &&
+	    !cli_flag(c->cli, OPT_SNAPSHOT))
 		cli_error(c->cli, 0, "%s is %s, so instances will boot as after a power cut",
 			  c->name, *cli_str(g, "node") ? "running" : "saved");
 	return 0;

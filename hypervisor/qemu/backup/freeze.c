@@ -9,6 +9,8 @@
 
 #define GREET_MS    2000
 #define FREEZE_MS   30000
+#define HOLD_MS     10000 /* Windows thaws by itself after that time */
+#define RETRY_MS    200
 #define ANSWER_MAX  512 /* bytes of a line, which also bounds its depth */
 #define SKIPPED_MAX 8   /* lines that answer earlier questions */
 
@@ -64,6 +66,26 @@ bool guest_freeze(struct keep *k)
 	return frozen;
 }
 
+static bool is_paused(struct keep *k)
+{
+	json_auto_t *status =
+		k->monitor >= 0 || monitor_open(k) ? monitor_ask(k, "query-status", "{}") : NULL;
+
+	return !strcmp(jsonr_str(status, "status"), "paused");
+}
+
+/* A clone pauses the frozen guest, and that lasts for as long as domus-agentd is away. */
+static int send_thaw(struct keep *k)
+{
+	for (;;) {
+		int fd = greet(k, FREEZE_MS, "{\"execute\":\"guest-fsfreeze-thaw\"}\n");
+
+		if (fd >= 0 || !HAS(k->order, "hold") || !is_paused(k))
+			return fd;
+		keep_wait(k, -1, RETRY_MS);
+	}
+}
+
 bool guest_thaw(struct keep *k)
 {
 	bool cleans = k->cleans, thawed;
@@ -72,10 +94,23 @@ bool guest_thaw(struct keep *k)
 	if (access(mark(k).text, F_OK) < 0)
 		return true;
 	k->cleans = true;
-	fd = greet(k, FREEZE_MS, "{\"execute\":\"guest-fsfreeze-thaw\"}\n");
+	fd = send_thaw(k);
 	thawed = fd >= 0 && read_number(k, fd, keep_now_ms() + FREEZE_MS) >= 0;
 	unlink(mark(k).text);
 	close(fd);
 	k->cleans = cleans;
 	return thawed;
+}
+
+bool keep_hold(struct keep *k)
+{
+	bool frozen = guest_freeze(k), thawed;
+
+	if (frozen) {
+		dprintf(STDOUT_FILENO, "frozen\n");
+		keep_wait(k, -1, HOLD_MS);
+	}
+	thawed = guest_thaw(k);
+	k->err = (struct err){ 0 }; /* a closed line is the usual end */
+	return thawed || !frozen || keep_fail(k, THAW_UNCONFIRMED);
 }

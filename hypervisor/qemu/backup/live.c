@@ -138,8 +138,7 @@ static bool take_moment(struct keep *k, json_t *tops)
 
 	json_object_set_new(k->manifest, "frozen", json_boolean(frozen));
 	if (!guest_thaw(k) && frozen)
-		return keep_fail(k,
-				 "the guest's agent did not confirm the thaw: look at the guest");
+		return keep_fail(k, THAW_UNCONFIRMED);
 	return taken;
 }
 

@@ -13,6 +13,8 @@ static bool run_order(struct keep *k)
 {
 	if (*jsonr_str(k->order, "action"))
 		return keep_repository(k);
+	if (HAS(k->order, "hold"))
+		return keep_hold(k);
 	return *jsonr_str(k->order, "memory") ? keep_memory(k) : keep_backup(k);
 }
 

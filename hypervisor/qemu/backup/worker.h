@@ -74,6 +74,7 @@ bool monitor_give(struct keep *k, const char *name, int fd);
 /* freeze.c: false only says that the guest did not confirm it. */
 bool guest_freeze(struct keep *k);
 bool guest_thaw(struct keep *k); /* also after an earlier process */
+#define THAW_UNCONFIRMED "the guest's agent did not confirm the thaw: look at the guest"
 
 /* place.c */
 struct words place_file(const struct keep *k, const json_t *disk, const char *suffix);
@@ -97,7 +98,8 @@ bool live_copy(struct keep *k);
 bool live_sweep(struct keep *k); /* QEMU is as before any backup, but for its bitmaps */
 void live_settle_bitmaps(struct keep *k, bool made);
 
-/* backup.c, memory.c, repository.c: each prints its result. */
+/* backup.c, freeze.c, memory.c, repository.c: each prints its result. */
+bool keep_hold(struct keep *k);
 bool keep_repository(struct keep *k);
 bool keep_memory(struct keep *k);
 bool keep_backup(struct keep *k);

@@ -120,7 +120,7 @@ function Delete({ guest }: { guest: GuestDetails }): JSX.Element {
 }
 
 function SourceSelect({ guest: { node, snapshots = [] } }: { guest: GuestDetails }): JSX.Element {
-  const hint = !!node && "The guest goes on running. The copy boots as after a power cut.";
+  const hint = !!node && "The guest goes on running. Without a guest agent, the copy boots as after a power cut.";
   return <Select label="From" name="snapshot" hint={hint} options={[["", "Its present state"], ...snapshots.map((one) => one.name)]} />;
 }
 
