@@ -82,7 +82,7 @@ static bool needs_vhost(const struct guest_spec *spec)
 	const struct spec_nic *nic;
 
 	vec_each(nic, &spec->nics)
-		if (nic->vhost)
+		if (nic->vhost == SPEC_VHOST_ON)
 			return true;
 	return false;
 }

@@ -8,6 +8,7 @@
 
 #include "spec/spec_live.h"
 #include "spec/spec_place.h"
+#include "spec/spec_vhost.h"
 #include "spec/spec_xen.h"
 #include "policy/lookup.h"
 #include "policy/nic.h"
@@ -91,6 +92,12 @@ static void settle_cpu(const struct model *m, struct draft *d)
 		definition_best_cpu(m, d->cpu);
 	else
 		STRCPY(d->cpu, (d->old->next ?: d->old)->cpu);
+}
+
+static void settle_vhost(const struct api *api, struct draft *d)
+{
+	if (engine_model(api->engine)->level >= SPEC_VHOST_LEVEL)
+		spec_vhost_default(d->wanted, d->runs, d->before);
 }
 
 /* False: the call is answered. @keeps_files: the caller need not be root for a kernel that the guest has. */
@@ -220,6 +227,7 @@ static void order_define(struct api *api, struct call *call, enum command_kind k
 		spec_inherit(d.wanted, NULL, d.before);
 	}
 	spec_complete(d.wanted);
+	settle_vhost(api, &d);
 	c = api_command(api, call, kind);
 	c.sum = engine_model(api->engine)->level >= 5 ? sum_of(d.text) : 0;
 	c.only_new = call->params.only_new && engine_model(api->engine)->level >= 9;
@@ -332,6 +340,7 @@ void api_guest_change(void *ctx, struct call *call)
 	if (call->params.later || !d.old->owner.node)
 		spec_replace_disks(d.wanted, d.runs, d.before);
 	spec_inherit(d.wanted, d.runs, d.before);
+	settle_vhost(ctx, &d);
 	c = api_command(ctx, call, CMD_GUEST_CHANGE);
 	c.epoch = d.old->owner.epoch;
 	c.size = call->params.index && call->params.index < d.old->revision ? call->params.index

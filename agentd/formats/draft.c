@@ -298,3 +298,9 @@ void draft_serial(struct draft *d, struct item *at)
 {
 	draft_number(d, at, d->keys, "serials", (double)keys_number(d->keys, "serials") + 1);
 }
+
+void draft_windows(struct draft *d, struct item *at)
+{
+	draft_set(d, at, d->keys, "clock", "local");
+	draft_set(d, at, d->keys, "hyperv", "true");
+}

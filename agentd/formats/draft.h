@@ -95,6 +95,8 @@ struct device *draft_first_disk(const struct draft *d, const char *const *buses)
 void draft_boot(struct draft *d, enum device_kind kind);
 void draft_boot_letters(struct draft *d, struct item *at);
 void draft_serial(struct draft *d, struct item *at);
+/* The file says that the guest runs Windows: sets the local time and the enlightenments. */
+void draft_windows(struct draft *d, struct item *at);
 
 /* settle.c: puts the devices into the keys, and resolves what contradicts. Returns the sources. */
 json_t *draft_settle(struct draft *d);

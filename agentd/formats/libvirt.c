@@ -286,6 +286,28 @@ static void read_small_devices(struct draft *d, struct item *devices)
 	}
 }
 
+/* Older programs name Windows in the metadata, and give it no enlightenments. */
+static void read_hyperv(struct draft *d, struct item *domain)
+{
+	struct item *hyperv = item_find(domain, "features/hyperv");
+	bool wanted = item_fits(item_peek(domain, "metadata/libosinfo/os/@id"),
+				"http://microsoft.com/win/*") ||
+		      item_is(hyperv, "@mode", "passthrough|host-model");
+
+	item_is(hyperv, "@mode", "custom");
+	for (ITEM_EACH(it, hyperv, "relaxed|vapic|spinlocks|vpindex|synic|stimer"))
+		if (item_is(it, "@state", "on")) {
+			wanted = true;
+			item_is(it, "@retries", "8191");
+		}
+	for (ITEM_EACH(it, item_find(domain, "features"), "viridian")) {
+		wanted = true;
+		item_take(it, "");
+	}
+	if (wanted)
+		draft_set(d, hyperv, d->keys, "hyperv", "true");
+}
+
 /* What each guest of Domus has anyway. */
 static void take_usual(struct item *domain, struct item *devices)
 {
@@ -325,6 +347,7 @@ static void read_libvirt(struct draft *d, struct item *root)
 	read_sizes(d, domain);
 	read_cpu(d, item_find(domain, "cpu"));
 	read_small_devices(d, devices);
+	read_hyperv(d, domain);
 	take_usual(domain, devices);
 	for (ITEM_EACH(it, devices, "disk"))
 		if (strcmp(item_peek(it, "@device"), "floppy"))

@@ -138,6 +138,24 @@ static void write_devices(const json_t *guest, struct item *devices)
 	pairs_write(flags, guest, devices);
 }
 
+static void write_hyperv(const json_t *guest, struct item *domain)
+{
+	static const struct pair features[] = {
+		WORDS("features/hyperv/relaxed/@state", "hyperv", "on=true"),
+		WORDS("features/hyperv/vapic/@state", "hyperv", "on=true"),
+		WORDS("features/hyperv/spinlocks/@state", "hyperv", "on=true"),
+		WORDS("features/hyperv/spinlocks/@retries", "hyperv", "8191=true"),
+		WORDS("features/hyperv/vpindex/@state", "hyperv", "on=true"),
+		WORDS("features/hyperv/synic/@state", "hyperv", "on=true"),
+		WORDS("features/hyperv/stimer/@state", "hyperv", "on=true"),
+		WORDS("clock/timer/@name", "hyperv", "hypervclock=true"),
+		WORDS("clock/timer/@present", "hyperv", "yes=true"),
+		{ 0 },
+	};
+
+	pairs_write(features, guest, domain);
+}
+
 void libvirt_write(const json_t *guest, struct item *root)
 {
 	static const struct pair sizes[] = {
@@ -155,6 +173,7 @@ void libvirt_write(const json_t *guest, struct item *root)
 	if (*keys_text(guest, "cpu"))
 		write_cpu(keys_text(guest, "cpu"), domain);
 	pairs_write(libvirt_guest_pairs, guest, domain);
+	write_hyperv(guest, domain);
 	write_os(guest, item_find(domain, "os"));
 	write_devices(guest, item_find(domain, "devices"));
 }

@@ -20,6 +20,8 @@ static const struct pair guest_pairs[] = {
 	SAME("AnnotationSection/Annotation", "description"),
 	WORDS("OperatingSystemSection/@osType", "clock", "win*=local"),
 	WORDS("OperatingSystemSection/OSType", "clock", "win*=local"),
+	WORDS("OperatingSystemSection/@osType", "hyperv", "win*=true"),
+	WORDS("OperatingSystemSection/OSType", "hyperv", "win*=true"),
 	WORDS("Machine/Hardware/Firmware/@type", "firmware", "EFI*=uefi"),
 	{ 0 },
 };

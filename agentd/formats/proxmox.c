@@ -221,7 +221,7 @@ static void read_defaults(struct draft *d, struct item *root)
 	if (!item_fits(item_peek(root, "vga/type"), "serial?|qxl*"))
 		draft_set(d, NULL, d->keys, "tablet", "true");
 	if (item_is(root, "ostype", "w*"))
-		draft_set(d, NULL, d->keys, "clock", "local");
+		draft_windows(d, NULL);
 	item_is(root, "numa", "0");
 	item_is(root, "tpmstate0/version", "v2.0");
 }

@@ -131,7 +131,7 @@ static void read_vmx(struct draft *d, struct item *root)
 			   DEFAULT_MIB);
 	}
 	if (item_is(root, "guestOS", "win*"))
-		draft_set(d, item_find(root, "guestOS"), d->keys, "clock", "local");
+		draft_windows(d, item_find(root, "guestOS"));
 	if (item_is(root, "vtpm/present", "true"))
 		draft_set(d, item_find(root, "vtpm"), d->keys, "tpm", "true");
 	pairs_read(d, guest_pairs, root, d->keys);

@@ -111,8 +111,11 @@ static json_t *spelled_out(const json_t *definition, const json_t *files)
 	}
 	for (KEYS_EACH(i, device, guest, "cdroms"))
 		add_file(device, files);
-	for (KEYS_EACH(i, device, guest, "nics"))
+	for (KEYS_EACH(i, device, guest, "nics")) {
 		add_defaults(device, spec_nic_keys);
+		if (keys_are(device, "vhost", "auto")) /* as other programs do unasked */
+			json_object_del(device, "vhost");
+	}
 	return guest;
 }
 

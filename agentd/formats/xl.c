@@ -5,6 +5,8 @@
 #include <stdlib.h>
 
 #define SERVERS "iscsi|drbd|nbd|enbd|rbd|gluster|sheepdog"
+#define VIRIDIAN_DEFAULTS \
+	"defaults|base|freq|time_ref_count|apic_assist|crash_ctl|no_vp_limit|cpu_hotplug"
 
 static const struct pair guest_pairs[] = {
 	SAME("name", "name"),
@@ -19,6 +21,7 @@ static const struct pair guest_pairs[] = {
 	WORDS("on_reboot", "on_reboot", ENDINGS),
 	WORDS("on_crash", "on_crash", ENDINGS),
 	WORDS("vnc", "vnc", ONE_ZERO),
+	WORDS("viridian", "hyperv", ONE_ZERO),
 	{ 0 },
 };
 
@@ -203,6 +206,16 @@ static void read_vcpu_mask(struct draft *d, struct item *mask)
 		     __builtin_popcountll((uint64_t)draft_value(d, mask, 1)));
 }
 
+/* A list names groups of enlightenments, and "!" takes one away. Domus has only the default set. */
+static void read_viridian_groups(struct draft *d, struct item *viridian)
+{
+	for (struct item *group = viridian ? viridian->first : NULL; group; group = group->next) {
+		if (item_fits(item_peek(group, ""), "[a-z]*"))
+			draft_set(d, NULL, d->keys, "hyperv", "true");
+		item_is(group, "", VIRIDIAN_DEFAULTS);
+	}
+}
+
 static void read_xl(struct draft *d, struct item *root)
 {
 	bool hvm = item_is(root, "type", "hvm") | item_is(root, "builder", "hvm");
@@ -222,6 +235,7 @@ static void read_xl(struct draft *d, struct item *root)
 		item_is(it, "", "1");
 	pairs_read(d, guest_pairs, root, d->keys);
 	pairs_read(d, other_spellings, root, d->keys);
+	read_viridian_groups(d, item_find(root, "viridian"));
 	read_vcpu_mask(d, item_find(root, "vcpu_avail"));
 	read_kernel(d, root, hvm);
 	draft_boot_letters(d, item_find(root, "boot"));

@@ -7,6 +7,7 @@
 
 #include "base/program.h"
 #include "launch.h"
+#include "net/tap.h"
 
 #include <signal.h>
 #include <stdio.h>
@@ -274,6 +275,16 @@ static bool is_device(const char *path)
 	return stat(path, &st) == 0 && S_ISBLK(st.st_mode);
 }
 
+/* The device file is there also if its module cannot be loaded. As under libvirt, an emulated guest goes without. */
+static bool has_vhost(const struct qemu *q, const struct guest_spec *spec)
+{
+	int fd = spec->nics.n && q->accel != ACCEL_TCG ? qemu_vhost_open(NULL) : -1;
+
+	if (fd >= 0)
+		close(fd);
+	return fd >= 0;
+}
+
 struct qemu_argv_args qemu_args_of(const struct qemu *q, const struct domain_args *args, bool devices[static SPEC_DRIVES_MAX])
 {
 	for (size_t i = 0; args->disk_paths && spec_volume(args->spec, i); i++)
@@ -294,6 +305,7 @@ struct qemu_argv_args qemu_args_of(const struct qemu *q, const struct domain_arg
 		.disk_is_device = devices,
 		.disk_shared = args->disk_shared,
 		.first_fd = FIRST_CHILD_FD,
+		.has_vhost = has_vhost(q, args->spec),
 		.cache_writeback = q->cache_writeback,
 		.unlocked = args->unlocked,
 		.sandbox_off = q->sandbox_off,

@@ -165,7 +165,8 @@ void spec_cloud_serial(const struct guest_spec *spec, struct buf *out)
 {
 	char uuid[ID_TEXT_SIZE];
 
-	buf_str(out, "ds=nocloud;i=");
+	/* Without dsmode this word would make cloud-init read its user-data before the network is up. */
+	buf_str(out, "ds=nocloud;dsmode=net;i=");
 	buf_str(out, id_text(&spec->uuid, uuid));
 	buf_str(out, ";h=");
 	buf_str(out, spec->hostname[0] ? spec->hostname : spec->name);

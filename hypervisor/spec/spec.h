@@ -40,6 +40,8 @@ enum spec_bus { SPEC_VIRTIO, SPEC_SCSI, SPEC_SATA, SPEC_IDE };
 enum spec_cache { SPEC_CACHE_NONE, SPEC_WRITEBACK, SPEC_WRITETHROUGH, SPEC_DIRECTSYNC };
 enum spec_model { SPEC_VIRTIO_NET, SPEC_E1000, SPEC_E1000E, SPEC_RTL8139, SPEC_VMXNET3 };
 enum spec_link { SPEC_LINK_UP, SPEC_LINK_DOWN };
+/* SPEC_NO_VHOST is off in a stored definition: see spec_vhost.h. */
+enum spec_vhost { SPEC_NO_VHOST, SPEC_VHOST_OFF, SPEC_VHOST_ON, SPEC_VHOST_AUTO };
 enum spec_firmware { SPEC_BIOS, SPEC_UEFI };
 enum spec_silence { SPEC_SILENCE_CRASH, SPEC_SILENCE_REPORT };
 /* SPEC_NO_HYPERVISOR is QEMU in a stored definition: see spec_settle_hypervisor. */
@@ -79,7 +81,7 @@ struct spec_nic {
 	char trunk[128], ips[384];	/* lists with commas: see spec_net.h */
 	bool mac_filter;
 	uint32_t queues;		/* 0, 1: one */
-	bool vhost;
+	enum spec_vhost vhost;
 	struct spec_place at;
 };
 
@@ -153,7 +155,7 @@ void spec_print(const struct guest_spec *spec, struct buf *out);
 void spec_free(struct guest_spec *spec);
 void spec_freep(struct guest_spec **spec);
 struct guest_spec *spec_copy(const struct guest_spec *spec);
-/* The first ledger level whose agents can read what spec_print writes: 4, 6, 7 or 9. */
+/* The first ledger level whose agents can read what spec_print writes: 4, 6, 7, 9 or 10. */
 unsigned spec_level(const struct guest_spec *spec);
 
 /* The drives that have a volume, counted from 0: disks, media, UEFI variables, TPM state. NULL behind the last. */

@@ -40,7 +40,8 @@ static bool has_tuned_emulated_nic(const struct guest_spec *s)
 	const struct spec_nic *nic;
 
 	vec_each(nic, &s->nics)
-		if ((nic->vhost || nic->queues > 1) && nic->model != SPEC_VIRTIO_NET)
+		if ((nic->vhost == SPEC_VHOST_ON || nic->queues > 1) &&
+		    nic->model != SPEC_VIRTIO_NET)
 			return true;
 	return false;
 }

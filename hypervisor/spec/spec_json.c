@@ -2,6 +2,7 @@
  * The guest specification from JSON and to JSON, by the tables of its keys; the first fault is named. */
 #include "spec_keys.h"
 #include "spec_place.h"
+#include "spec_vhost.h"
 
 #include "base/saved.h"
 
@@ -83,6 +84,7 @@ static int read_root(json_t *root, struct guest_spec *spec, struct err *ret_err)
 
 	if (r == 0 && spec->pci_devices.n && json_is_true(json_object_get(root, "balloon")))
 		return err_set(ret_err, -EINVAL, SPEC_PINNED);
+	spec_vhost_trim(spec);
 	if (r == 0)
 		r = spec_place_fill(spec, ret_err);
 	return r < 0 ? r : spec_check(spec, ret_err);
@@ -163,15 +165,27 @@ static bool has_devices_of_level_9(const struct guest_spec *spec)
 		if (disk->iothread)
 			return true;
 	vec_each(nic, &spec->nics)
-		if (nic->queues || nic->vhost || nic->mac_filter || nic->ips[0] || nic->trunk[0])
+		if (nic->queues || nic->vhost == SPEC_VHOST_ON || nic->mac_filter || nic->ips[0] || nic->trunk[0])
 			return true;
 	return false;
+}
+
+static bool has_keys_of_level_10(const struct guest_spec *spec)
+{
+	const struct spec_nic *nic;
+
+	vec_each(nic, &spec->nics)
+		if (nic->vhost == SPEC_VHOST_AUTO)
+			return true;
+	return spec->hypervisor == SPEC_XEN && spec->hyperv;
 }
 
 unsigned spec_level(const struct guest_spec *spec)
 {
 	json_auto_t *root = first_form(spec);
 
+	if (has_keys_of_level_10(spec))
+		return 10;
 	if (spec->hypervisor || spec->hyperv || spec->no_backup_freeze || has_devices_of_level_9(spec))
 		return 9;
 	if (spec->pci_devices.n)

@@ -59,7 +59,7 @@ const struct spec_key spec_nic_keys[] = {
 	NIC(model, choice, WORDS("virtio", "e1000", "e1000e", "rtl8139", "vmxnet3")),
 	NIC(queues, number, RANGE(1, SPEC_QUEUES_MAX)),
 	NIC(trunk, trunk),
-	NIC(vhost, flag),
+	NIC(vhost, flag_or_auto),
 	NIC(vlan, number, RANGE(1, 4094)),
 	PLACE(spec_nic, SPEC_NICS_MAX),
 	{ 0 },

@@ -42,6 +42,8 @@ extern const struct spec_type spec_number, spec_flag, spec_unless, spec_choice, 
 	spec_uuid, spec_text, spec_path, spec_cpu, spec_machine, spec_mac;
 /* spec_net.c */
 extern const struct spec_type spec_ips, spec_trunk;
+/* spec_vhost.c */
+extern const struct spec_type spec_flag_or_auto;
 /* spec_list.c */
 extern const struct spec_type spec_disks, spec_cdroms, spec_state, spec_nics, spec_boot,
 	spec_resources, spec_pci_devices;

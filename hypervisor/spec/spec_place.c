@@ -3,6 +3,7 @@
 #include "spec_place.h"
 
 #include "spec_keys.h"
+#include "spec_vhost.h"
 
 #define BIT(n) (UINT64_C(1) << (n))
 
@@ -210,6 +211,7 @@ void spec_inherit(struct guest_spec *s, const struct guest_spec *runs,
 	inherit_state(s, runs);
 	spec_complete(s);
 	inherit_places(s, runs, next);
+	spec_vhost_inherit(s, next);
 }
 
 bool spec_port_is_used(const struct guest_spec *s, uint32_t port)

@@ -17,7 +17,7 @@ bool spec_place_is_plain(const struct guest_spec *spec);
 /*
  * Completes @spec as the successor of the guest's definitions: the one that it @runs with, and
  * the one for its @next start. Either may be NULL. Known devices keep their places and state volumes
- * their names; new devices get free ports.
+ * their names, and NICs their "vhost": "auto"; new devices get free ports.
  */
 void spec_inherit(struct guest_spec *spec, const struct guest_spec *runs,
 		  const struct guest_spec *next);

@@ -3,6 +3,7 @@
 #include "spec_xen.h"
 
 #include "spec_keys.h"
+#include "spec_vhost.h"
 
 #include <fnmatch.h>
 #include <stdio.h>
@@ -20,6 +21,7 @@ void spec_settle_hypervisor(struct guest_spec *spec, const struct guest_spec *ol
 	}
 	if (spec->hypervisor == SPEC_QEMU)
 		spec->hypervisor = SPEC_NO_HYPERVISOR;
+	spec_vhost_trim(spec);
 }
 
 enum spec_xen_type spec_xen_type(const struct guest_spec *spec)
@@ -58,7 +60,7 @@ bool spec_xen_takes(const struct spec_key *keys, const char *name, bool hvm)
 		  "@(balloon|boot|cdroms|cmdline|cpu_weight|description|disks|hypervisor|initrd|"
 		  "kernel|memory_*|name|nics|on_crash|on_poweroff|on_reboot|os|ports|resources|"
 		  "restart_*|stop_timeout_s|tsc_mode|type|uuid|vcpus|vcpus_max|vnc)",
-		  "@(clock|cloud_init|hostname|tablet)" },
+		  "@(clock|cloud_init|hostname|hyperv|tablet)" },
 		{ spec_disk_keys, "@(address|discard|pool|port|readonly|slot|vdev|volume)", "" },
 		{ spec_nic_keys, "@(address|bridge|mac|port|slot|vlan)", "model" },
 	};

@@ -58,12 +58,12 @@ def _old(formed: Cluster) -> Iterator[Path]:
 
 
 def test_a_guest_of_xen_is_adopted(formed: Cluster, old: Path) -> None:
-    xl_file(old, f"{OLD}/disk.img", more="viridian = 1\r\nserial = ['pty', 'pty']\r\nvif = ['bridge=xenbr0']")
+    xl_file(old, f"{OLD}/disk.img", more="nestedhvm = 1\r\nserial = ['pty', 'pty']\r\nvif = ['bridge=xenbr0']")
     before = belongings(formed)
     assert f"line 4: disk {OLD}/disk.img: specify --adopt" in say(formed, "guest define a.cfg", REFUSED).stderr
     assert json.loads(say(formed, "guest define a.cfg --adopt --dry-run").stdout)["disks"][0]["volume"] == "a-disk"
     assert belongings(formed) == before
-    assert "line 5: viridian=1 is left out" in say(formed, "guest define a.cfg --adopt").stderr
+    assert "line 5: nestedhvm=1 is left out" in say(formed, "guest define a.cfg --adopt").stderr
     assert formed.disk("a-disk").samefile(old / "disk.img")
     assert "second name" in say(formed, "guest define a.cfg --adopt --name b", REFUSED).stderr
     say(formed, "guest create a.cfg --bridge xenbr0=br0 --on n1")

@@ -62,7 +62,7 @@ def test_threads_queues_and_trims(cluster: Cluster) -> None:
     guest = Kept(cluster, "fast", 2, vcpus=2, disks=[{"volume": "fast", "iothread": True}], nics=[{"bridge": "br0", "queues": 2}])
     guest.do("disk add", "2M", "iothread=on", "--sparse")
     guest.do("disk add", "2M", "iothread=on", "bus=scsi")
-    guest.do("nic add", "br0", "queues=2")
+    assert [nic["vhost"] for nic in guest.do("nic add", "br0", "queues=2")["spec"]["nics"]] == ["auto"] * 2
     guest.until("ls -d /dev/[sv]d? /sys/class/net/eth?/queues/rx-1 | wc -l", "5")
     assert guest.again() == [False] * 3
     guest.do("migrate", "n2")

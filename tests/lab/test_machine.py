@@ -147,7 +147,7 @@ def test_gold_is_cloned_renamed_and_deleted(cluster: Cluster, guest: Shell) -> N
     shown = clone.do("start")
     clone.survive()
     assert shown["memory_mib"] == 152 and shown["uuid"] != gold["uuid"] and shown["spec"]["nics"][0]["mac"] != gold["spec"]["nics"][0]["mac"]
-    assert clone("head -c 5 /dev/vda; cat /sys/class/dmi/id/product_serial") == f"gold\nds=nocloud;i={shown['uuid']};h=slim"
+    assert clone("head -c 5 /dev/vda; cat /sys/class/dmi/id/product_serial") == f"gold\nds=nocloud;dsmode=net;i={shown['uuid']};h=slim"
     assert clone.do("set", "os=linux", "tier=web", "memory=128")["memory_mib"] == 128
     assert '"uefi"' in refusal(lambda: clone.do("set", "firmware=efi")).text
     clone.do("fact", "boot=late")

@@ -97,6 +97,23 @@ static const struct {
 	{ "memory: 64\nnet0: pcnet=02:00:00:00:00:07,bridge=br0", "e1000 instead of pcnet", NULL },
 	{ "memory=64;vif=['mac=01:00:00:00:00:07']", "gets a new MAC address", NULL },
 	{ "memory: 64\nhostpci0: 01:00", "loses this device of the host','warning':true", NULL },
+	/* Windows */
+	{ HVM("") ";viridian=1", "'hyperv':true", "viridian" },
+	{ HVM("") ";viridian=['defaults','!freq']", "'hyperv':true", "defaults" },
+	{ HVM("") ";viridian=0", "'memory_mib'", "'hyperv':true" },
+	{ DOMAIN("", "<features><hyperv><relaxed state='on'/></hyperv></features>"),
+	  "'hyperv':true", "relaxed" },
+	{ DOMAIN("", "<features><hyperv><relaxed state='off'/></hyperv></features>"),
+	  "'memory_mib'", "'hyperv':true" },
+	{ DOMAIN("", "<features><viridian/></features>"), "'hyperv':true", "viridian" },
+	{ DOMAIN("", "<metadata><o:libosinfo xmlns:o='urn:o'><o:os "
+		     "id='http://microsoft.com/win/10'/></o:libosinfo></metadata>"),
+	  "'hyperv':true", NULL },
+	{ "memory: 64\nostype: win11", "'hyperv':true", NULL },
+	{ "memory: 64\nostype: l26", "'memory_mib'", "hyperv" },
+	{ "memsize=64\nguestOS=windows9-64", "'hyperv':true", NULL },
+	{ OVF("", "", "<OperatingSystemSection osType='windows9_64Guest'/>"), "'hyperv':true",
+	  NULL },
 	/* where disks are */
 	{ OVF("<Disk diskId='x' fileRef='f' parentRef=''/>", DISK("x"), ""), "'path':'a.vmdk'",
 	  NULL },
@@ -218,6 +235,8 @@ static void test_for_xen(void **state)
 		{ XEN("<disk><source file='/a'/><target dev='xvda' bus='xen'/></disk>"),
 		  "\"vdev\":\"xvda\"", "machine" },
 		{ "memsize=64\n" VMX("scsi0:0"), "IDE", "\"bus\"" },
+		{ HVM("") ";viridian=1", "\"hyperv\":true", "left out" },
+		{ "memory: 64\nostype: win11", "\"hyperv\":true", NULL },
 	};
 
 	(void)state;

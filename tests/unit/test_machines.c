@@ -121,6 +121,7 @@ static void test_devices(void **state)
 		"'disks':[{'volume':'a','iothread':true},{'volume':'b','bus':'scsi','iothread':"
 		"true}]",
 		"'nics':[{'bridge':'b','queues':2},{'bridge':'b','vhost':true}]",
+		"'nics':[{'bridge':'b','vhost':'auto'}]",
 	};
 	_cleanup_(buf_free) struct buf plain = { 0 }, all = { 0 };
 
@@ -152,6 +153,36 @@ static void print_change(const char *from, const char *to, struct buf *out)
 	print_plan(&plan, out);
 	buf_str(out, "at the next start:\n");
 	spec_diff(now, wanted, out);
+}
+
+/* Only the back end follows the node, at a start and in a hot-plug. So a migration finds the same device. */
+static void test_vhost_where_the_node_has_it(void **state)
+{
+	_cleanup_(spec_freep) struct guest_spec *bare = defined("'nics':[]", NULL);
+	_cleanup_(spec_freep) struct guest_spec *spec =
+		defined("'nics':[{'bridge':'b','vhost':'auto'}]", bare);
+	_cleanup_(buf_free) struct buf needs = { 0 };
+	struct qemu_argv_args a = args_for(spec);
+
+	(void)state;
+	offers_needed(spec, "", &needs);
+	assert_null(strstr(buf_cstr(&needs), "vhost"));
+	for (int has = 0; has < 2; has++) {
+		_cleanup_(qemu_argv_free) struct qemu_argv argv = { 0 };
+		_cleanup_(qemu_plan_free) qemu_plan plan = { 0 };
+		_cleanup_(buf_free) struct buf start = { 0 }, plug = { 0 };
+
+		a.has_vhost = has;
+		qemu_argv_build(&a, &argv);
+		for (char **arg = argv.args.v; *arg; arg++)
+			buf_printf(&start, "%s ", *arg);
+		qemu_plan_change(bare, &a, &plan);
+		print_plan(&plan, &plug);
+		assert_non_null(strstr(buf_cstr(&start), has ? "vhost=on" : "vhost=off"));
+		assert_int_equal(strstr(buf_cstr(&plug), "vhostfd") != NULL, has);
+		assert_non_null(strstr(buf_cstr(&start), "queue_reset=off"));
+		assert_non_null(strstr(buf_cstr(&plug), "queue_reset"));
+	}
 }
 
 static void test_changes(void **state)
@@ -261,6 +292,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_devices),
 		cmocka_unit_test(test_changes),
+		cmocka_unit_test(test_vhost_where_the_node_has_it),
 		cmocka_unit_test(test_refused),
 		cmocka_unit_test(test_hyperv_follows_the_accelerator),
 		cmocka_unit_test(test_best_cpu),

@@ -326,6 +326,8 @@ static void test_xen(void **state)
 	static const char *const rows[][2] = {
 		{ XEN "\"disks\":[{\"volume\":\"a\",\"vdev\":\"xvda2\"},{\"volume\":\"b\",\"vdev\":\"xvda1\"}]", NULL },
 		{ XEN "\"tablet\":true", NULL },
+		{ XEN "\"hyperv\":true", NULL },
+		{ XEN "\"hyperv\":true,\"type\":\"pv\"", "\"hyperv\" is not supported" },
 		{ XEN "\"tablet\":true,\"kernel\":\"/k\"", "\"tablet\" is not supported for a Xen guest of type pvh" },
 		{ XEN "\"disks\":[{\"volume\":\"a\",\"iops\":5}]", "\"iops\" is not supported" },
 		{ XEN "\"disks\":[{\"volume\":\"a\"},{\"volume\":\"b\",\"vdev\":\"hda\"}]", "two drives would be hda" },
@@ -345,7 +347,7 @@ static void test_xen(void **state)
 
 		buf_printf(&text, "{\"name\":\"a\",\"memory_mib\":64,%s}", rows[i][0]);
 		spec_parse(text.data, text.len, &spec, &err);
-		if (rows[i][1] ? !strstr(err.text, rows[i][1]) : !spec || spec_level(spec) != 9)
+		if (rows[i][1] ? !strstr(err.text, rows[i][1]) : !spec || spec_level(spec) != (spec->hyperv ? 10 : 9))
 			fail_msg("%s: %s", text.data, err.text);
 	}
 }

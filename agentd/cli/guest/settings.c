@@ -53,7 +53,7 @@ static json_t *value_of(const struct spec_key *key, const char *text)
 {
 	json_type type = key->type->json;
 
-	if (type == JSON_STRING)
+	if (type == JSON_STRING || (key->type == &spec_flag_or_auto && !strcmp(text, "auto")))
 		return json_string(text);
 	if (type == JSON_INTEGER)
 		return number_of(key, text);

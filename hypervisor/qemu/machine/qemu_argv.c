@@ -187,7 +187,10 @@ static char *hyperv_option(const char *cpu, enum accel accel)
 	return buf_take(&b);
 }
 
-/* The model "host" has the host's bits. */
+/*
+ * The model "host" has the host's bits. So has a guest with PCI devices, which never migrates: OVMF does
+ * not believe 40 bits from an Intel CPU, and then has no address for a BAR of 32 GiB.
+ */
 static void put_cpu(const struct qemu_argv_args *a, struct qemu_argv *argv)
 {
 	const char *model = qemu_cpu(a);
@@ -197,6 +200,8 @@ static void put_cpu(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	buf_str(&b, model);
 	if (bits > DEFAULT_BITS && strncmp(model, "host", 4) != 0 && !strstr(model, "phys-bits"))
 		buf_printf(&b, ",phys-bits=%u", bits);
+	if (a->spec->pci_devices.n && !strstr(model, "phys-bits"))
+		buf_str(&b, ",host-phys-bits=on");
 	if (argv->hyperv && a->accel == ACCEL_KVM)
 		buf_str(&b, HYPERV_FLAGS);
 	add_buf(argv, "-cpu", &b);
@@ -321,15 +326,20 @@ static void put_cdroms(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	add_parts(argv, &parts);
 }
 
+bool qemu_uses_vhost(const struct qemu_argv_args *a, const struct spec_nic *nic)
+{
+	return nic->vhost == SPEC_VHOST_ON || (nic->vhost == SPEC_VHOST_AUTO && a->has_vhost);
+}
+
 /* Returns the next NIC's descriptor. QEMU opens /dev/vhost-net itself, while it is still root. */
-static int put_netdev(const struct spec_nic *nic, int fd, struct qemu_argv *argv)
+static int put_netdev(const struct qemu_argv_args *a, const struct spec_nic *nic, int fd, struct qemu_argv *argv)
 {
 	struct buf b = { 0 };
 
 	buf_printf(&b, "tap,id=net%u,%s=%d", nic->at.slot, nic->queues > 1 ? "fds" : "fd", fd++);
 	for (uint32_t i = 1; i < nic->queues; i++)
 		buf_printf(&b, ":%d", fd++);
-	buf_str(&b, nic->vhost ? ",vhost=on" : ",vhost=off");
+	buf_str(&b, qemu_uses_vhost(a, nic) ? ",vhost=on" : ",vhost=off");
 	add_buf(argv, "-netdev", &b);
 	return fd;
 }
@@ -341,7 +351,7 @@ static void put_nics(const struct qemu_argv_args *a, struct qemu_argv *argv)
 	for (size_t i = 0; i < a->spec->nics.n; i++) {
 		qemu_parts parts = { 0 };
 
-		fd = put_netdev(&a->spec->nics.v[i], fd, argv);
+		fd = put_netdev(a, &a->spec->nics.v[i], fd, argv);
 		qemu_nic_parts(a, &a->spec->nics.v[i], false, &parts);
 		add_parts(argv, &parts);
 	}

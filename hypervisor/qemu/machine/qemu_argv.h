@@ -27,6 +27,7 @@ struct qemu_argv_args {
 	int first_fd;                  /* the taps: from here on one for each queue of each NIC */
 	bool incoming;                 /* waits for a migration stream */
 	bool unlocked;                 /* see domain_args */
+	bool has_vhost;                /* NICs with "vhost": "auto" get it here */
 	bool cache_writeback;
 	bool sandbox_off;
 };
@@ -42,6 +43,7 @@ void qemu_argv_build(const struct qemu_argv_args *a, struct qemu_argv *ret_argv)
 void qemu_argv_set_accel(struct qemu_argv *argv, enum accel accel);
 void qemu_argv_free(struct qemu_argv *argv);
 
+bool qemu_uses_vhost(const struct qemu_argv_args *a, const struct spec_nic *nic);
 /* The model and its flags. */
 const char *qemu_cpu(const struct qemu_argv_args *a);
 

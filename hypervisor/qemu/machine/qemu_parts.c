@@ -290,5 +290,8 @@ void qemu_nic_parts(const struct qemu_argv_args *a, const struct spec_nic *nic, 
 	if (nic->queues >
 	    1) /* an interrupt for each direction, for control and for configuration */
 		buf_printf(b, ",mq=on,vectors=%u", 2 * nic->queues + 2);
+	/* QEMU offers this feature itself, and vhost-net of Linux 6.1 does not. A guest that has taken it could not migrate there. */
+	if (nic->vhost == SPEC_VHOST_AUTO)
+		buf_str(b, ",queue_reset=off");
 	put_boot(rank, plugged ? SPEC_NICS_MAX + nic->at.slot : (size_t)(nic - a->spec->nics.v), b);
 }

@@ -192,22 +192,23 @@ static json_t *pass_fds(const struct spec_nic *nic, enum qemu_act act, qemu_plan
 }
 
 /* vhost-net comes first, so that a node without it leaves no tap behind. */
-static void add_netdev(const struct spec_nic *nic, qemu_plan *plan)
+static void add_netdev(const struct spec_nic *nic, bool vhost, qemu_plan *plan)
 {
-	json_t *vhosts = nic->vhost ? pass_fds(nic, ACT_VHOST, plan) : NULL;
+	json_t *vhosts = vhost ? pass_fds(nic, ACT_VHOST, plan) : NULL;
 	json_t *taps = pass_fds(nic, ACT_TAP, plan);
 	bool several = nic->queues > 1;
 
 	qemu_plan_add(plan, ACT_CALL, "netdev_add", "{s:s, s:o, s:o, s:b, s:o*}", "type", "tap",
 		      "id", numbered("net", nic->at.slot), several ? "fds" : "fd", taps, "vhost",
-		      nic->vhost, several ? "vhostfds" : "vhostfd", vhosts);
+		      vhost, several ? "vhostfds" : "vhostfd", vhosts);
 }
 
-static void open_taps(const struct guest_spec *from, const struct guest_spec *to, qemu_plan *plan)
+static void open_taps(const struct guest_spec *from, const struct qemu_argv_args *to,
+		      qemu_plan *plan)
 {
 	const struct spec_nic *nic;
 
-	vec_each(nic, &to->nics) {
+	vec_each(nic, &to->spec->nics) {
 		json_auto_t *id = numbered("net", nic->at.slot);
 		size_t first = plan->n;
 
@@ -215,7 +216,7 @@ static void open_taps(const struct guest_spec *from, const struct guest_spec *to
 			qemu_plan_add(plan, ACT_TRY, "closefd", "{s:o}", "fdname",
 				      fd_name("net", nic, i));
 		qemu_plan_add(plan, ACT_TRY, "netdev_del", "{s:O}", "id", id);
-		add_netdev(nic, plan);
+		add_netdev(nic, qemu_uses_vhost(to, nic), plan);
 		wire(NULL, nic, plan);
 		if_missing(plan, first, "nic", nic->at.slot);
 		wire(spec_nic_at(from, nic->at.slot) ?: nic, nic, plan);
@@ -295,7 +296,7 @@ void qemu_plan_change(const struct guest_spec *from, const struct qemu_argv_args
 	qemu_plan_add(out, ACT_LOOK, "qom-list", "{s:s}", "path", DEVICES);
 	qemu_plan_add(out, ACT_LOOK, "query-named-block-nodes", "{s:b}", "flat", 1);
 	open_volumes(to, out);
-	open_taps(from, to->spec, out);
+	open_taps(from, to, out);
 	unplug_rest(from, to->spec, out);
 	change_media(from, to->spec, out);
 	close_rest(from, to->spec, out);

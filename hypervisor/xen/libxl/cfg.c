@@ -38,6 +38,14 @@ static void put_sizes(const libxl_domain_build_info *b, struct buf *out)
 		buf_printf(out, "maxvcpus = %d\n", b->max_vcpus);
 }
 
+/* xl keeps viridian=1 as a flag, and a list as a bitmap of groups. */
+static bool has_viridian(const libxl_domain_build_info *b)
+{
+	return (!libxl_defbool_is_default(b->u.hvm.viridian) &&
+		libxl_defbool_val(b->u.hvm.viridian)) ||
+	       !libxl_bitmap_is_empty(&b->u.hvm.viridian_enable);
+}
+
 static void put_hvm(const libxl_domain_build_info *b, struct buf *out)
 {
 	const char *usb = b->u.hvm.usbdevice_list ? b->u.hvm.usbdevice_list[0] : b->u.hvm.usbdevice;
@@ -48,6 +56,8 @@ static void put_hvm(const libxl_domain_build_info *b, struct buf *out)
 	put_text(out, "usbdevice", usb);
 	put_flag(out, "vnc", b->u.hvm.vnc.enable);
 	put_flag(out, "localtime", b->localtime);
+	if (has_viridian(b))
+		buf_str(out, "viridian = 1\n");
 }
 
 static void put_disks(const libxl_domain_config *c, const char *const *paths, struct buf *out)

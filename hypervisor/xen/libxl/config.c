@@ -92,6 +92,7 @@ static void config_hvm(const struct machine *m, libxl_domain_build_info *b)
 	b->u.hvm.boot = boot_letters(m->spec);
 	b->u.hvm.serial = mem_strdup("pty");
 	libxl_defbool_set(&b->localtime, m->spec->clock == SPEC_LOCAL_TIME);
+	libxl_defbool_set(&b->u.hvm.viridian, m->spec->hyperv); /* libxl's default groups */
 	libxl_defbool_set(&b->u.hvm.usb, m->spec->tablet);
 	b->u.hvm.usbdevice = m->spec->tablet ? mem_strdup("tablet") : NULL;
 	libxl_defbool_set(&b->u.hvm.vnc.enable, m->spec->vnc);

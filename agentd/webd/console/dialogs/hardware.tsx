@@ -55,7 +55,7 @@ const NIC: Setting[] = [
   { key: "trunk", label: "Tagged by the guest", qemuOnly: true },
   { key: "mac_filter", label: "Only its own MAC address", options: OFF_ON, qemuOnly: true },
   { key: "ips", label: "Only these IP addresses", qemuOnly: true },
-  { key: "vhost", label: "vhost-net", options: OFF_ON, qemuOnly: true },
+  { key: "vhost", label: "vhost-net", options: [...OFF_ON, "auto"], qemuOnly: true },
   { key: "queues", label: "Queues", isNumber: true, qemuOnly: true },
 ];
 
