@@ -59,7 +59,7 @@ def migrate_back_up_and_restore(cluster, name: str, key: Path) -> None:
 def test_a_real_guest_agent(cluster, build, tmp_path):
     key = make_key(tmp_path)
     cluster.ask("guest", "install", "db1", "--image", str(cloud_image.get(build)), "--ssh-key", f"{key}.pub", "--disk-size", "2G",
-                "--vcpus", "1", "--on", "n1", "guest_agent=on", timeout=BOOT_S)
+                "--vcpus", "1", "--on", "n1", timeout=BOOT_S)
     migrate_back_up_and_restore(cluster, "db1", key)
 
 

@@ -62,7 +62,7 @@ def test_unattended_with_files_from_windows(cluster, iso, tmp_path, firmware):
     (tmp_path / "password").write_text("top secret\r\n", encoding="utf-8-sig")
     said = cluster.node("n1").exec("domus", "guest", "install", "new", "--media", str(iso), *SMALL, f"firmware={firmware}",
                                    "--ssh-key", f"{tmp_path}/key", "--password-file", f"{tmp_path}/password", "--hostname", "shop",
-                                   "--kernel-args", f"{GUEST_CMDLINE} a=$b;c", timeout=240).stdout
+                                   "--kernel-args", f"{GUEST_CMDLINE} a=$b;c", "guest_agent=off", timeout=240).stdout
     assert 'does not know "Debian 99.1.0 amd64 n": Domus takes Debian' in said and "new is installed" in said
     assert said.splitlines()[-1] == f"log in as domus@{'shop' if 'no address yet' in said else guest_address(1)}"
     cluster.page("new", deadline_s=120)
@@ -162,11 +162,12 @@ def test_image_from_a_volume(cluster, tmp_path):
     (tmp_path / "network").write_text("version: 2\n")
     cluster.ask("volume", "create", "base", "1M")
     cluster.disk("base").write_bytes((cluster.lab.build / "guest/announcer").read_bytes().ljust(1 << 20, b"\0"))
-    said = cluster.node("n1").exec("domus", "guest", "install", "new", "--image", "base", "--ssh-key", f"{tmp_path}/key",
-                                   "--network-config", f"{tmp_path}/network", *SMALL, "--os", "generic", "nic.model=rtl8139", timeout=240).stdout
-    assert said.splitlines()[-1] == "log in as domus@192.0.2.7"
+    said = cluster.node("n1").exec("domus", "guest", "install", "new", "--image", "base", "--ssh-key", f"{tmp_path}/key", "--timeout", "5s",
+                                   "--network-config", f"{tmp_path}/network", *SMALL, "--os", "generic", "nic.model=rtl8139", timeout=240)
+    assert said.stdout.splitlines()[-1] == "log in as domus@192.0.2.7"
+    assert "for its guest agent" in said.stdout and "new has no guest agent yet" in said.stderr and cluster.guest("new")["ready"] is False
     assert cluster.disk("new").stat().st_size == 64 << 20
-    assert all(text.encode() in cluster.disk("new-seed").read_bytes() for text in ("CIDATA", KEY, "network-config", "version: 2"))
+    assert all(text.encode() in cluster.disk("new-seed").read_bytes() for text in ("CIDATA", KEY, "network-config", "version: 2", "vendor-data"))
     cluster.ask("guest", "stop", "new", "--now")
     cluster.ask("guest", "delete", "new", "--disks")
     assert volumes(cluster) == ["base"]
@@ -176,6 +177,8 @@ def test_dry_run_shows_what_windows_needs(cluster, iso):
     spec = install(cluster, "--media", iso, "--os", "win11", "--dry-run", "--sha256", hashlib.sha256(iso.read_bytes()).hexdigest())["spec"]
     assert (spec["secure_boot"], spec["tpm"], spec["disks"][0]["bus"]) == (True, True, "sata")
     assert spec["nics"] == [{"bridge": "br0", "model": "e1000e"}]
+    spec = install(cluster, "--media", iso, "--os", "win10", "--dry-run", "hypervisor=xen")["spec"]
+    assert spec["hyperv"] and "guest_agent" not in spec
     assert_nothing_left(cluster)
 
 

@@ -107,7 +107,7 @@ def test_an_instance_gets_its_own_seed(cluster, tmp_path):
     assert "gets no address from fixed-ip-seed" in cluster.node("n1").exec("domus", "guest", "clone", "fixed", "twin").stderr
     cluster.ask("guest", "delete", "twin", "--disks")
     _, seed = instance("leased")
-    assert b"192.0.2." not in seed and b"users: {}" in seed
+    assert b"192.0.2." not in seed and b"users: {}" in seed and b"qemu-guest-agent" in seed
     cluster.ask("guest", "delete", "fixed", "leased", "--disks")
     assert volumes() == before
 
@@ -116,7 +116,7 @@ def test_a_copy_renews_its_identity_once(tmp_path):
     """The guest's program, in a root of this machine's programs with other files. real_systems.py boots it."""
     def boot(uuid: str, *command: str) -> dict[str, str]:
         (tmp_path / "dmi/product_uuid").write_text(f"{uuid * 8}-0000-4000-8000-000000000000\n")
-        (tmp_path / "dmi/product_serial").write_text(f"ds=nocloud;i=x;h=web_{uuid.lower()}\n")
+        (tmp_path / "dmi/product_serial").write_text(f"ds=nocloud;dsmode=net;i=x;h=web_{uuid.lower()}\n")
         subprocess.run(["bwrap", "--unshare-all", "--ro-bind", "/usr", "/usr", "--dev", "/dev", "--proc", "/proc",
                         *(word for name in ("bin", "lib", "lib64") for word in ("--symlink", f"usr/{name}", f"/{name}")),
                         "--bind", tmp_path / "etc", "/etc", "--bind", tmp_path / "local", "/usr/local",

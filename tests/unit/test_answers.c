@@ -18,7 +18,8 @@ static void test_templates(void **state)
 {
 	_cleanup_(login_free) struct login l = { .hostname = "web1.example.org", .user = "anna" };
 	const struct answers_input in = { .login = &l,
-					  .tree = "https://example.org:8443/os/dists/stable" };
+					  .tree = "https://example.org:8443/os/dists/stable",
+					  .agent = true };
 
 	(void)state;
 	assert_int_equal(login_add_keys(&l, KEY " anna@pc", NULL), 0);

@@ -29,7 +29,7 @@ If all nodes run Xen, or with *hypervisor=xen*, the guest is an HVM guest with a
 	A volume of a volume group is copied to _$TMPDIR_ (default _/var/tmp_) for inspection. While a guest runs with it, Domus can detect its operating system only from its name, and cannot read its kernel. Give the file in that case.
 
 *--image* _IMAGE_
-	A cloud image: a file, a URL or a volume. The guest gets a copy, grown to the disk's size, and the NoCloud seed _NAME_-seed as a read-only disk. The command returns when the guest runs; cloud-init needs some seconds more. The seed stays, with the password's hash if you gave one, since cloud-init reads it at each boot.
+	A cloud image: a file, a URL or a volume. The guest gets a copy, grown to the disk's size, and the NoCloud seed _NAME_-seed as a read-only disk. The seed stays, with the password's hash if you gave one, since cloud-init reads it at each boot.
 
 *--netboot* _URL_
 	An installer's tree on a web server, or a directory. Domus fetches kernel and initrd, and checks no signature: prefer https. For Debian give _MIRROR_/dists/_SUITE_. For Fedora, its relatives and SUSE give the directory that holds _images/pxeboot_ or _boot/x86\_64/loader_. Any directory with _linux_ and _initrd.gz_, or with _vmlinuz_ and _initrd.img_, also works.
@@ -112,6 +112,14 @@ Domus also boots the kernel for *--netboot* and *--kernel-args*. The installer t
 
 The tests run cloud-init up to a login, and Debian's installer up to its choice of a mirror. No real installer has been run with the other kinds.
 
+# THE GUEST AGENT
+
+Jobs and consistent backups, snapshots and clones need the QEMU guest agent. Each guest gets its port, except under Xen or with *guest_agent=off*.
+
+A cloud image installs qemu-guest-agent from its own package mirror, unless it has it already. The script is the seed's vendor-data, so it also runs beside your own *--answers*. If the mirror cannot be reached, the guest tries again at each boot. Domus's answers for installers add the package too; after any other installation, install it yourself.
+
+The command warns if the guest has no agent at its end. Such a guest runs, but is shown as "not ready", and raises the alert _guest-not-ready_.
+
 # WINDOWS
 
 Windows has never been run under Domus. The tests compare the virtual hardware with what virt-install chooses, and use a stand-in for the ISO. The answer file is checked only as XML, and no guest has run with the Hyper-V flags.
@@ -119,7 +127,7 @@ Windows has never been run under Domus. The tests compare the virtual hardware w
 The guest gets *hyperv* (*domus-guest*(5)). Domus answers the ISO's "Press any key": it presses x twice a second until the guest has read 32 MiB or written to its disk, for at most five minutes. Under Xen, use *domus guest send-key*.
 
 *--drivers* _virtio-win.iso_
-	Gives the guest a virtio disk, a virtio NIC and *guest_agent*, except under Xen. Without an answer file, choose "Load driver" in Setup.
+	Gives the guest a virtio disk and a virtio NIC, except under Xen. Without an answer file, choose "Load driver" in Setup.
 
 *--password-file* _FILE_
 	Domus writes the answers for the US English ISOs of Windows 10 and 11, and of Server 2016 and later. They accept the licence, and set up the whole disk, UTC, DHCP and one local administrator. A server's built-in Administrator gets the same password. They hold no product key, so Setup may ask for one.
@@ -151,7 +159,7 @@ You stop the guest, or it crashes
 
 When the installation is over, the answer ISO is ejected, and its volume is overwritten and deleted.
 
-The command then waits up to 45 s for the guest's IP address, and prints it with the user to log in as. It does not wait with *--no-wait*, without a NIC, or for a cloud image without a login. The exit status is 0 either way; see ADDRESSES in *domus-guest*(5).
+The command then waits up to 45 s for the guest's IP address, and prints it with the user to log in as. Once there is one, it waits up to 90 s for the guest agent of a cloud image, and 10 s for that of an installer. Neither wait is longer than *--timeout*. It does not wait with *--no-wait*, or without a NIC. The exit status is 0 either way; see ADDRESSES in *domus-guest*(5).
 
 The waiting command cancels the installation on Ctrl-C, on SIGTERM, when the guest cannot start, and after *--timeout* _TIME_ (90s, 30min, 2h; default: 4h with answers, none without). It then removes the guest and the volumes that it created, unless the installation is done by then. After a hang-up it goes on as a task; see *domus-task*(7).
 

@@ -68,6 +68,8 @@ void install_clear(struct install *in);
 
 /* Waits a while for the installed guest's address. @shown is an answer of guest.show, and becomes a newer one. */
 void install_await_address(struct install *in, struct reply *shown);
+/* The same for its guest agent. Warns if the guest has the port, and no agent there. */
+void install_await_agent(struct install *in, struct reply *shown);
 void install_tell_login(struct install *in, const json_t *guest);
 
 #define install_error(in, code, fmt, ...) \
@@ -82,6 +84,7 @@ int install_order(struct install *in, enum method method, json_t *params);
 int install_export(struct install *in, const struct volume_name *v, const char *path);
 /* Gives the definition a new uuid. */
 void install_set_uuid(json_t *spec);
+bool install_is_windows(const struct install *in);
 bool install_has_static_ip(const struct install *in);
 /* Sets `bridges`, which install_has_bridge() needs. */
 int install_find_bridges(struct install *in);

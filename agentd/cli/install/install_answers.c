@@ -6,6 +6,7 @@
 #include "base/url.h"
 #include "cli/guest/definition.h"
 #include "media/given.h"
+#include "media/guest_agent.h"
 #include "media/static_ip.h"
 #include "media/unattend.h"
 
@@ -190,6 +191,7 @@ static int write_own_answers(struct install *in)
 		.uefi = !strcmp(cli_str(in->spec, "firmware"), "uefi"),
 		.drivers = in->drivers.given && !in->xen,
 		.preview = cli_flag(in->cli, OPT_DRY_RUN),
+		.agent = cli_bool(in->spec, "guest_agent"),
 	};
 
 	if (is_windows && unattend_obstacle(&input))
@@ -237,13 +239,17 @@ int install_write_network(struct install *in)
 /* cloud-init prefers the identity that QEMU shows it. Other readers of a seed take this one. */
 static int add_seed(struct install *in, struct err *ret_err)
 {
-	_cleanup_(buf_free) struct buf meta = { 0 };
+	_cleanup_(buf_free) struct buf meta = { 0 }, vendor = { 0 };
 	int rc;
 
+	if (in->source.option == OPT_IMAGE && cli_bool(in->spec, "guest_agent"))
+		buf_str(&vendor, guest_agent_installer);
 	buf_printf(&meta, "{\"instance-id\": \"%s\", \"local-hostname\": \"%s\"}\n",
 		   cli_str(in->spec, "uuid"),
 		   in->login.hostname[0] ? in->login.hostname : in->name);
 	rc = disc_add_file(&in->scratch, "meta-data", &meta, ret_err);
+	if (rc == 0 && vendor.len)
+		rc = disc_add_file(&in->scratch, "vendor-data", &vendor, ret_err);
 	if (rc == 0 && in->network.len)
 		rc = disc_add_file(&in->scratch, "network-config", &in->network, ret_err);
 	return rc;

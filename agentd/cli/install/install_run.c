@@ -198,6 +198,7 @@ static void tell_end(struct install *in, struct reply *r)
 		install_say(in, "%s is installed, and boots on %s", in->name,
 			    cli_str(r->result, "node"));
 	install_await_address(in, r);
+	install_await_agent(in, r);
 	if (!cli_json(in->cli, r))
 		install_tell_login(in, r->result);
 }

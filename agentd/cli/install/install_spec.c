@@ -14,6 +14,7 @@
 #define MEMORY_UNKNOWN_MIB 2048
 #define MEMORY_LEAST_MIB   1024
 #define HYPERV_LEVEL       9
+#define VIRIDIAN_LEVEL     10
 #define DISK_LEAST_MIB     (20 * 1024)
 
 static void set_text(json_t *object, const char *key, const char *value)
@@ -21,7 +22,7 @@ static void set_text(json_t *object, const char *key, const char *value)
 	json_object_set_new(object, key, json_string(value));
 }
 
-static bool is_windows(const struct install *in)
+bool install_is_windows(const struct install *in)
 {
 	return !strcmp(cli_str(in->system, "distro"), "win");
 }
@@ -31,7 +32,7 @@ static bool has_virtio(const struct install *in)
 {
 	if (in->source.option != OPT_MEDIA)
 		return true;
-	return is_windows(in) ? in->drivers.given != NULL : cli_bool(in->system, "virtio");
+	return install_is_windows(in) ? in->drivers.given != NULL : cli_bool(in->system, "virtio");
 }
 
 static bool is_old(const struct install *in)
@@ -55,7 +56,7 @@ static bool all_agents_know_hyperv(struct install *in)
 	_cleanup_(reply_clear) struct reply r = { 0 };
 
 	return !cli_try(in->cli, METHOD_STATUS, NULL, &r) ||
-	       cli_int(r.result, "level") >= HYPERV_LEVEL;
+	       cli_int(r.result, "level") >= (in->xen ? VIRIDIAN_LEVEL : HYPERV_LEVEL);
 }
 
 /* Domus's own answers set the time zone to UTC, so the host's local time would be wrong there. */
@@ -66,10 +67,6 @@ static void set_windows(struct install *in, bool needs_uefi)
 	json_object_update_new(in->spec,
 			       json_pack("{s:s, s:b, s:b}", "clock", in_utc ? "utc" : "local",
 					 "secure_boot", needs_uefi, "tpm", needs_uefi));
-	if (in->xen)
-		return;
-	if (in->drivers.given)
-		json_object_set_new(in->spec, "guest_agent", json_true());
 	if (all_agents_know_hyperv(in))
 		json_object_set_new(in->spec, "hyperv", json_true());
 	else
@@ -93,7 +90,9 @@ static void set_machine(struct install *in)
 		set_text(in->spec, "firmware", "uefi");
 	else if (is_old(in) && !in->xen)
 		set_text(in->spec, "machine", "pc");
-	if (is_windows(in))
+	if (!in->xen)
+		json_object_set_new(in->spec, "guest_agent", json_true());
+	if (install_is_windows(in))
 		set_windows(in, needs_uefi);
 	if (in->source.option == OPT_MEDIA)
 		json_object_set_new(in->spec, "tablet", json_true());
@@ -235,7 +234,8 @@ static int check_spec(struct install *in)
 		return install_error(in, EXIT_USAGE, "%s", err.text);
 	if (obstacle(in, spec))
 		return install_error(in, EXIT_USAGE, "%s", obstacle(in, spec));
-	if (is_windows(in) && !has_virtio(in) && !in->xen && spec->disks.v[0].bus <= SPEC_SCSI)
+	if (install_is_windows(in) && !has_virtio(in) && !in->xen &&
+	    spec->disks.v[0].bus <= SPEC_SCSI)
 		cli_error(in->cli, 0,
 			  "warning: Microsoft's ISOs have no driver for this disk; add --drivers "
 			  "virtio-win.iso");

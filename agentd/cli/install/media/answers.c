@@ -88,10 +88,10 @@ static void write_preseed(const struct answers_input *in, struct buf *out)
 	buf_printf(out, "d-i passwd/user-fullname string %s\n", l->user);
 	buf_printf(out, "d-i passwd/username string %s\n", l->user);
 	buf_printf(out, "d-i passwd/user-password-crypted password %s\n", hash_of(l));
-	buf_printf(out,
-		   "d-i preseed/late_command string in-target sh -ec 'umask 077; cd ~%s; mkdir -p "
-		   ".ssh; ",
-		   l->user);
+	buf_str(out, "d-i preseed/late_command string ");
+	if (in->agent) /* pkgsel/include would stop the installer if the mirror lacks it */
+		buf_str(out, "apt-install " ANSWERS_AGENT "; ");
+	buf_printf(out, "in-target sh -ec 'umask 077; cd ~%s; mkdir -p .ssh; ", l->user);
 	for (size_t i = 0; i < l->keys.n; i++)
 		buf_printf(out, "echo %s >>.ssh/authorized_keys; ", l->keys.v[i]);
 	if (!l->hash[0])
@@ -114,7 +114,8 @@ static void write_kickstart(const struct answers_input *in, struct buf *out)
 		   hash_of(l));
 	for (size_t i = 0; i < l->keys.n; i++)
 		buf_printf(out, "sshkey --username=%s \"%s\"\n", l->user, l->keys.v[i]);
-	buf_str(out, "%packages\n@core\n%end\n");
+	buf_str(out, in->agent ? "%packages --ignoremissing\n@core\n" ANSWERS_AGENT "\n%end\n"
+			       : "%packages\n@core\n%end\n");
 	if (!l->hash[0])
 		buf_printf(out,
 			   "%%post\necho \"%s " ANSWERS_SUDO_FREE
@@ -171,7 +172,12 @@ static void write_autoinstall(const struct answers_input *in, struct buf *out)
 	const struct login *l = in->login;
 
 	buf_str(out, "#cloud-config\nautoinstall:\n  version: 1\n  ssh: {install-server: true}\n  "
-		     "storage: {layout: {name: direct}}\n  user-data:\n");
+		     "storage: {layout: {name: direct}}\n");
+	if (in->agent) /* the key "packages" would fail the installation without a mirror */
+		buf_str(out,
+			"  late-commands:\n  - curtin in-target --target=/target -- apt-get -y "
+			"install " ANSWERS_AGENT " || true\n");
+	buf_str(out, "  user-data:\n");
 	buf_printf(out, "    hostname: \"%s\"\n", l->hostname);
 	write_cloud_user(l, "    ", out);
 }

@@ -17,6 +17,7 @@ enum answers_kind {
 	ANSWERS_KIND_MAX
 };
 
+#define ANSWERS_AGENT       "qemu-guest-agent" /* the package, in each distribution */
 #define ANSWERS_SUDO_FREE   "ALL=(ALL) NOPASSWD:ALL"
 #define ANSWERS_NO_PASSWORD "PUT-THE-PASSWORD-HERE" /* stands for a clear one in a preview */
 
@@ -29,6 +30,7 @@ struct answers_input {
 	bool uefi;
 	bool drivers; /* the second CD drive holds virtio-win */
 	bool preview; /* the text is shown to a person */
+	bool agent;   /* the guest has the port for a guest agent */
 };
 
 struct answers_way {

@@ -50,7 +50,7 @@ static void put_network(struct xml *x, const char *hostname)
 	xml_close(x, 4);
 }
 
-static void put_software(struct xml *x)
+static void put_software(struct xml *x, bool agent)
 {
 	xml_open(x, "software");
 	xml_open(x, "patterns" LIST);
@@ -60,6 +60,8 @@ static void put_software(struct xml *x)
 	xml_leaf(x, "package", "NetworkManager");
 	xml_leaf(x, "package", "openssh");
 	xml_leaf(x, "package", "sudo");
+	if (agent)
+		xml_leaf(x, "package", ANSWERS_AGENT);
 	xml_close(x, 2);
 	xml_open(x, "services-manager");
 	xml_open(x, "services");
@@ -113,7 +115,7 @@ void autoyast_write(const struct answers_input *in, struct buf *out)
 
 	put_general(&x);
 	put_network(&x, in->login->hostname);
-	put_software(&x);
+	put_software(&x, in->agent);
 	put_users(&x, in->login);
 	put_sudo(&x, in->login);
 	xml_close(&x, 1);

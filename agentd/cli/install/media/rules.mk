@@ -7,5 +7,5 @@ media.pkg := jansson libcrypto libcrypt
 media.adapters := %
 media.units := answers login iso
 
-# People read this script.
-$(B)/made/agentd/cli/install/media/identity.inc: WHOLE := 1
+# People read these scripts.
+$(B)/made/agentd/cli/install/media/identity.inc $(B)/made/agentd/cli/install/media/guest_agent.inc: WHOLE := 1
