@@ -153,7 +153,7 @@ _UUID_.guard.qmp
 	A second monitor, for *domus-guardd*(8). It serves one client, so no other program may stay connected on a guarded node.
 
 _UUID_.port
-	The host's end of the guest's port, if its definition has *"guest_agent": true*. The driver connects only for the pings of *agent_timeout_s*: QEMU reports whether the port is
+	The host's end of the guest's port, if its definition has *"guest_agent": true*. The driver connects only while it has a request for the guest's agent: QEMU reports whether the port is
 	open in the guest. Programs on the host may connect to talk to the guest's agent.
 
 _UUID_.pid
@@ -177,7 +177,7 @@ cached in _RUN_/accel for this boot. Guests that are started before it is known 
 ## Machine
 
 The machine type is fixed with its version (*pc-q35-7.2*), and the ledger gives the layout and the CPU model (*domus-guest*(5)), so that every node can take every guest. All nodes must have a QEMU that knows both. A guest of more than 978 GiB gets as many address bits as its
-memory needs, unless its *cpu* is *host* or names *phys-bits* itself.
+memory needs, unless its *cpu* is *host* or names *phys-bits* itself. A guest with PCI devices gets the host's bits, so that its firmware has room for large BARs.
 
 In layout 1 the order of the devices gives them their PCI addresses. From layout 2 on, disks and NICs have explicit addresses, and the other devices fill the gaps.
 
@@ -187,7 +187,7 @@ A guest with a TPM has a swtpm beside its QEMU, and is _gone_ only when both are
 
 Guests cannot suspend to RAM (ACPI S3), since nothing would wake them.
 Linux also has a lighter sleep (s2idle), which no machine can forbid: such a guest looks running, and its first press of the power button only wakes it. So *shutdown* presses the button
-every three seconds, up to sixteen times, for as long as the guest runs.
+every three seconds, up to sixteen times, for as long as the guest runs. While the guest's port is open, it also sends guest-shutdown there each time.
 
 Disks are opened with O_DIRECT, unless their *cache* says otherwise, and with QEMU's image lock, which allows other writers (*share-rw*) only where guests share
 a volume. NICs are on a tap that is a port of the bridge that the definition names. The tap is removed with the process. The administrator manages the bridges.

@@ -70,7 +70,7 @@ Both volumes are kept in two cases. If the guest cannot open the new one, it is 
 
 # SNAPSHOTS
 
-Snapshots are crash-consistent: the guest is not quiesced, so the disk looks as after a power failure. A guest's snapshot includes its definition and all volumes that only this guest writes to. Shared volumes are skipped and reported.
+A running guest's agent freezes its file systems for a snapshot; see CONSISTENT COPIES in *domus-guest*(5). A guest's snapshot includes its definition and all volumes that only this guest writes to. Shared volumes are skipped and reported.
 
 A raw volume is copied in full. Its guest keeps running, but is not migrated until the copy is complete or cancelled (*volume cancel*). If the guest stops meanwhile, the snapshot fails.
 

@@ -452,7 +452,7 @@ status is that of the first failure. With *--json* the result is a list of {name
 	*--force* overrides rules and reserved capacity, accepts the disks of a guest that *cluster restore* holds back, and lets *apply* start a guest of a recovery drill from then on.
 
 *guest stop* _GUEST_... [*--now*] [*--no-wait*] [*--force*]
-	Shut the guest down by ACPI, and power it off after the timeout in its definition. *--now* powers it off at once.
+	Shut the guest down by ACPI and through its guest agent, and power it off after the timeout in its definition. *--now* powers it off at once.
 
 *guest reboot* _GUEST_... [*--now*], *guest reset* _GUEST_... [*--force*]
 	*reboot* stops the guest like *stop*, and starts it with its pending changes, on the same node if it fits there. It is refused if the guest would not start again: for example with a local disk on a node in maintenance, if a waiting guest of higher priority would take its room, or if an order rule makes it wait for a guest that is not ready. This check needs ledger level 9. If that other guest is itself starting or rebooting, the guest stops, and is down until the other is ready. *reset* presses the reset button.
@@ -508,7 +508,7 @@ These subcommands report which changes took effect at once and which wait for th
 	Rename a stopped guest. Its uuid, addresses and volumes are kept. *--force* is required if a rule or a job would treat the new name differently. It warns if a backup job no longer covers the guest.
 
 *guest clone* _GUEST_ _NEW_ [_KEY_=_VALUE_...] [*--thin*] [*--snapshot* _NAME_]
-	Clone a guest, or a snapshot of it. A running guest pauses for a moment at the end; its clone has all disks as of that moment, and boots as after a power cut. A Xen guest must be stopped.
+	Clone a guest, or a snapshot of it. A running guest pauses for a moment at the end; its clone has all disks as of that moment. A guest agent freezes the file systems for it (*domus-guest*(5)). A Xen guest must be stopped.
 	The clone has its own uuid, MAC addresses and cloud-init identity, and no facts. ISOs and shared volumes are not copied.
 	*--thin* creates a linked clone of a stopped guest, which takes no time and no space; the original cannot start until its linked clones are deleted.
 
@@ -620,7 +620,7 @@ A volume is a guest's disk. _POOL_ defaults to *default*. *domus-storage*(7) has
 	Cancel a clone, a move, a snapshot, an import or an export.
 
 *snapshot create* _GUEST_|_POOL_/_VOLUME_ _NAME_
-	Create a crash-consistent snapshot of a volume, or of all volumes that only this guest writes to. A guest's snapshot includes its definition.
+	Create a snapshot of a volume, or of all volumes that only this guest writes to. A guest agent freezes the file systems for it (*domus-guest*(5)). A guest's snapshot includes its definition.
 
 *snapshot list* [_GUEST_|_POOL_/_VOLUME_], *snapshot delete* _GUEST_|_POOL_/_VOLUME_ _NAME_
 	List snapshots, or delete one.

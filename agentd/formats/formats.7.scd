@@ -103,6 +103,8 @@ It takes about 2 GiB of memory, and 1 GiB in /var/lib/domus. Its results need te
 	its descriptor. Merge a split disk with *qemu-img convert* first. For an appliance with several sizes, the default size is used.
 	OVF versions 0.9, 1 and 2 are supported, including the oVirt and VirtualBox extensions for CPUs, buses and MAC addresses.
 
+A guest gets *hyperv* if its file names Windows as the system, or has viridian or Hyper-V features.
+
 # EXPORT
 
 *domus guest export* refers to volumes by their paths on the node. For vmx and ovf, and for pools on storage servers, it prints the *image export* commands that create the files.

@@ -49,7 +49,7 @@ The first value is the default. Keys marked + apply to a running guest at once, 
   clock             utc, local (Windows)
   hyperv            false; see WINDOWS
   guest_agent       false; see READINESS
-+ backup_freeze     true: a backup has the guest agent freeze file systems
++ backup_freeze     true; see CONSISTENT COPIES
   watchdog          false; see HUNG GUESTS
 + agent_timeout_s   0: how long the guest agent may be silent; 5 or more
 + on_silence        crash, report
@@ -90,7 +90,8 @@ A NIC:
 + ips               and only from these: "10.0.0.5,fd00::/64"
 + mbit_per_s        a limit for each direction
 + link              up, down
-  vhost, queues     false, and 1; see FAST I/O
+  vhost             auto, true, false; see FAST I/O
+  queues            1; see FAST I/O
 ```
 
 A guest has at most 16 volumes, including media and UEFI and TPM state. A disk on ide makes *pc* the default machine. *domus-network*(7) explains networks, VLANs and filters.
@@ -126,8 +127,12 @@ StandardInput=file:/dev/virtio-ports/org.qemu.guest_agent.0
 WantedBy=multi-user.target
 ```
 
-The port is a device, so the guest gets it at the first start after the key is set. It is off by default because it changes the virtual hardware,
-and agents that are not yet updated could not take such a guest over.
+*guest install* sets the key. The port is a device, so any other guest gets it at the first start after the key is set.
+
+# CONSISTENT COPIES
+
+If the guest agent answers, it freezes the guest's file systems for the moment of a backup, a snapshot, a clone or a template. They are thawed even after an error or a cancel, and if domus-agentd dies.
+Without an answer, for a paused guest, or with *backup_freeze=off*, the copy is crash-consistent: it boots as after a power cut. For SQL Server, see *domus-backup*(7).
 
 # ADDRESSES
 
@@ -196,13 +201,14 @@ A clone or an instance has its own ID. The ID changes when the guest is restored
 
 # WINDOWS
 
-*hyperv=on* gives the guest the Hyper-V enlightenments relaxed, vapic, spinlocks, vpindex, synic, time and stimer, on top of its CPU model. Its RTC catches up on missed ticks, and it has no HPET. *guest install* sets the key for Windows; set it yourself for an imported or older guest.
+*hyperv=on* gives the guest the Hyper-V enlightenments relaxed, vapic, spinlocks, vpindex, synic, time and stimer, on top of its CPU model. Its RTC catches up on missed ticks, and it has no HPET. *guest install* sets the key for Windows, and so does *guest define* for another hypervisor's file.
+An HVM guest of Xen gets the default groups of *viridian* instead; see *xl.cfg*(5).
 
 Without KVM only the timers change. On a host kernel built without CONFIG_KVM_HYPERV, the guest fails to start.
 
 # FAST I/O
 
-These keys are off by default. A backup, two disk moves and the guard's freeze have been run with them, under nested KVM with QEMU 10.0 and Linux 6.1. Their gain has not been measured. Xen has none of them.
+A backup, two disk moves and the guard's freeze have been run with these keys, under nested KVM with QEMU 10.0 and Linux 6.1. Their gain has not been measured. Xen has none of them.
 
 *iothread=on*
 	A virtio or scsi disk gets its own thread, instead of QEMU's main thread. *The key has no effect with QEMU before 9.0*, as on Debian 12: QEMU 7.2 aborts when a backup of such a disk begins under load. A scsi disk with the key moves to another pool only while its guest is stopped.
@@ -210,8 +216,10 @@ These keys are off by default. A backup, two disk moves and the guard's freeze h
 *queues=*_N_
 	A virtio NIC gets up to 8 pairs of queues. More than the guest's vCPUs are of no use, and without *vhost* one thread serves them all. A virtio or scsi disk always has one queue for each vCPU.
 
-*vhost=on*
-	The host's kernel moves the packets of a virtio NIC. The guest runs only on nodes that have _/dev/vhost-net_, so as a default the key could prevent a recovery. Live migration has not been tested with it.
+*vhost=*auto|on|off
+	The host's kernel moves the packets of a virtio NIC. With *auto* it does so on nodes that have KVM and _/dev/vhost-net_, and the guest starts and migrates on all others too. With *on* the guest runs only on nodes that have that device.
+
+	A new NIC gets *auto*, and keeps it until you set another value. A NIC that names its *slot*, *port* or *address*, as that of a clone does, is not new.
 
 With *discard*, a guest's trim frees space in the pool. QEMU ignores trims on a file that was created empty without *--sparse*, so that its space stays reserved. Volumes from earlier releases, and Xen guests, need *discard=off* for that.
 

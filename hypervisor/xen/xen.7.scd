@@ -96,7 +96,7 @@ Until its next reboot or migration, an adopted guest cannot be backed up while i
 |  Console, *top*
 :  yes
 :  yes
-|  VNC, cloud-init
+|  VNC, cloud-init, *hyperv*
 :  yes
 :  HVM
 |  Screenshots, *send-key*

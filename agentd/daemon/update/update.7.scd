@@ -91,7 +91,25 @@ What a script or an operator may notice after an update from an earlier release:
 	A node that lacks a guest's bridge is refused before a start or migration, with exit code 4. *domus setup --bridge-on* on a member disarms and arms the cluster itself. A new cluster's bridge is VLAN-aware; existing ones, and those of hosts that join them, are not. See *domus-network*(7).
 
 *Running guests are cloned*
-	*guest clone* and *template create* accept a running guest. The copy boots as after a power cut, so a script that needs a clean one has to stop the guest.
+	*guest clone* and *template create* accept a running guest.
+
+*Snapshots and clones freeze file systems*
+	A guest whose agent answers is frozen for a snapshot, a clone or a template, as for a backup. Its freeze hooks run then too. *backup_freeze=off* turns off all of these.
+
+*A stop asks the guest agent too*
+	A guest that ignores its power button now shuts down if its agent runs.
+
+*Installed guests have a guest agent*
+	*guest install* sets *guest_agent*, installs qemu-guest-agent, and waits for it. A guest without the package is "not ready" and raises an alert. Give *guest_agent=off* for the old result.
+
+*New NICs use vhost-net*
+	Once all agents are updated, a new virtio NIC gets *"vhost": "auto"*, and its definition shows its address. Existing NICs stay as they are; *domus guest nic set* _GUEST_ net0 *vhost=auto* changes one at the next start.
+
+*Imported Windows guests get hyperv*
+	So does an existing guest that you define again from its old file. Under Xen this needs updated agents on all nodes.
+
+*cloud-init waits for the network*
+	From its next start, the serial number of a guest with *cloud_init* also holds "dsmode=net". Its bootcmd and write_files then run with the network up.
 
 *Guests get layout 3*
 	Once all agents are updated, each cold start adds a VM generation ID, and *guest show* has the _layout_ 3. No device changes its address. See *domus-guest*(5).
