@@ -265,6 +265,7 @@ struct guest {
 	int64_t expires_us;		/* 0: never. Since level 9, as are the next two */
 	uint32_t expiry_stage;		/* how many of its warnings, and its stop, are over */
 	int64_t advised_us;		/* when balancing last chose it */
+	bool is_probe;			/* a self-test's: no rule or job selects it (policy/selftest.h); since level 10 */
 	VEC(struct reason) reasons;	/* the newest last */
 };
 

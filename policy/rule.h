@@ -43,8 +43,10 @@ struct subject {
 	const facts *facts;
 };
 bool set_has(const struct set *s, const struct subject *who);
-/* The same of a node's or a guest's record. */
-#define set_holds(set, record) set_has(set, &(struct subject){ (record)->name, &(record)->facts })
+/* The same of a node's or a guest's record. A self-test's guest is in no set. */
+#define set_holds(set, record) \
+	(_Generic(*(record), struct guest: !((const struct guest *)(record))->is_probe, default: true) && \
+	 set_has(set, &(struct subject){ (record)->name, &(record)->facts }))
 /*
  * If all members' names begin with the same text, that text: so that an index need not ask everybody. "" when that is not so, or
  * not known.

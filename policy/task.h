@@ -18,7 +18,8 @@ bool task_has_leftovers(const struct task *t);
 bool task_is_on(const struct task *t, const struct node *n);
 /* The first task whose process runs on @n; NULL: none. */
 const struct task *task_running_on(const struct model *m, const struct node *n);
-/* The last life of @n has a task whose leftovers or repetition wait for that life's return or proof. */
+/* The last life of @n has a task whose leftovers or repetition wait for that life's return or proof.
+ * Those of a self-test do not, since its data is worth nothing. */
 bool task_needs_node(const struct model *m, const struct node *n);
 
 bool task_object_equal(const struct task_object *a, const struct task_object *b);

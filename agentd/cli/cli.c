@@ -44,6 +44,7 @@ const struct cli_noun cli_nouns[] = {
 	{ "alert", "manage the recipients of alerts", cli_alert_verbs },
 	{ "ledger", "inspect and export the ledger, the replicated cluster database", cli_ledger_verbs },
 	{ "check", "check this node's configuration", cli_check_verbs },
+	{ "selftest", "try the nodes, pools, networks and repositories with a test guest", cli_selftest_verbs },
 	{ "report", "write an archive for a support request", cli_report_verbs },
 	{ "apply", "apply the desired state from a site directory", cli_apply_verbs },
 	{ "diff", "compare the cluster with a site directory", cli_diff_verbs },

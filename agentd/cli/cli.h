@@ -205,7 +205,7 @@ int cli_setup_exec(struct cli *cli, char **argv);
 /* Runs domus-setup with up to six @words, which end with NULL, and waits. Its exit code; it has told any error. */
 int cli_setup_run(struct cli *cli, const char *const *words);
 
-extern const struct cli_verb cli_device_verbs[], cli_network_verbs[], cli_job_verbs[], cli_usage_verbs[], cli_discover_verbs[];
+extern const struct cli_verb cli_device_verbs[], cli_network_verbs[], cli_job_verbs[], cli_usage_verbs[], cli_discover_verbs[], cli_selftest_verbs[];
 extern const struct cli_verb cli_setup_verbs[], cli_apply_verbs[], cli_diff_verbs[], cli_template_verbs[], cli_task_verbs[];
 extern const struct cli_verb cli_status_verbs[], cli_cluster_verbs[], cli_node_verbs[], cli_guard_verbs[], cli_alert_verbs[],
 	cli_fence_verbs[], cli_pool_verbs[], cli_volume_verbs[], cli_snapshot_verbs[], cli_image_verbs[],

@@ -135,6 +135,9 @@ Options may appear anywhere after _COMMAND_.
 	Check this node's configuration; run it on every node. Each finding explains why it matters and how to fix it; *domus-cluster*(7) lists the checks.
 	The exit status is 0 with notes only, 1 with warnings and 2 with errors. Usage errors, 7 and 8 apply as usual.
 
+*selftest*
+	Try each node, pool, network and repository with a test guest, and print a table of results and times. The exit status is 1 if a step fails. See *domus-selftest*(7).
+
 *report* [_FILE_]
 	Write one archive for a support request, with the versions, checks, configuration, events and logs of all nodes, and without secrets; see *domus-cluster*(7). Run it as root on a node. It needs no quorum.
 	_FILE_ must not exist; the default is domus-report-_DATE_-_TIME_.tar.gz, in UTC. With *--json* the result is {file, nodes: [{name, included, problem}]}.
@@ -800,4 +803,4 @@ domus node drain n1 && echo "n1 is empty"
 
 # SEE ALSO
 
-*domus-guest*(5), *domus-rules*(5), *domus-site*(5), *domus-alerts*(7), *domus-api*(7), *domus-backup*(7), *domus-cluster*(7), *domus-copies*(7), *domus-events*(7), *domus-fencing*(7), *domus-formats*(7), *domus-guard*(7), *domus-history*(7), *domus-install*(7), *domus-job*(7), *domus-migration*(7), *domus-storage*(7), *domus-task*(7), *domus-template*(7), *domus-timing*(7), *domus-update*(7), *domus-usage*(7), *domus-users*(7)
+*domus-guest*(5), *domus-rules*(5), *domus-site*(5), *domus-alerts*(7), *domus-api*(7), *domus-backup*(7), *domus-cluster*(7), *domus-copies*(7), *domus-events*(7), *domus-fencing*(7), *domus-formats*(7), *domus-guard*(7), *domus-history*(7), *domus-install*(7), *domus-job*(7), *domus-migration*(7), *domus-selftest*(7), *domus-storage*(7), *domus-task*(7), *domus-template*(7), *domus-timing*(7), *domus-update*(7), *domus-usage*(7), *domus-users*(7)

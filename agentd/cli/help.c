@@ -157,7 +157,7 @@ void cli_help(FILE *f)
 		{ "Monitoring", "status, top, events, usage", "show state, load, history and cost" },
 		{ "", "job, task, request", "schedule and follow long operations" },
 		{ "", "check, why, audit, report", "diagnose, and see who did what" },
-		{ "", "alert", "send mail or webhooks on trouble" },
+		{ "", "alert, selftest", "send mail or webhooks; test the site" },
 		{ "Access", "user, token, allow", "give roles to people and programs" },
 		{ "", "web, login, logout", "serve HTTPS, and use it from afar" },
 		{ "Automation", "apply, diff, export", "keep the desired state in files" },

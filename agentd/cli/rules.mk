@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 ROOMS += cli
 cli.dir := agentd/cli
-cli.inner := backup cluster console fence guest import install job network node plan site task template url usage user volume watch
+cli.inner := backup cluster console fence guest import install job network node plan selftest site task template url usage user volume watch
 cli.may := base policy hypervisor spec proto outline client backup formats media xen spool
 cli.links := qemu
 cli.pkg := jansson libcrypto
@@ -19,6 +19,7 @@ MANUALS += agentd/cli/domus.8.scd agentd/cli/install/install.7.scd agentd/cli/si
 MANUALS += agentd/cli/cluster/cluster.7.scd agentd/cli/task/task.7.scd agentd/cli/user/users.7.scd
 MANUALS += agentd/cli/user/web.7.scd
 MANUALS += agentd/cli/network/network.7.scd agentd/cli/job/job.7.scd agentd/cli/usage/usage.7.scd
+MANUALS += agentd/cli/selftest/selftest.7.scd
 
 all: $(B)/bin/domus-convert
 $(B)/bin/domus-convert: agentd/cli/import/domus-convert

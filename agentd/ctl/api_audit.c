@@ -23,6 +23,7 @@ static const bool is_step[METHOD_MAX] = {
 	[METHOD_UPLOAD_LIST] = true,        [METHOD_UPLOAD_SHOW] = true,
 	[METHOD_COMMAND_RUN] = true,        [METHOD_WEB_WAIT] = true,
 	[METHOD_WEB_SYNC] = true,           [METHOD_WEB_CONFIG] = true,
+	[METHOD_SELFTEST_ASK] = true,
 };
 
 /* These come in bursts, and the number of keys would tell the length of a password. */

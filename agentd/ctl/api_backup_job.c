@@ -129,7 +129,7 @@ void api_uncovered_json(const struct model *m, struct jsonw *j)
 	jsonw_key(j, "without_backups");
 	jsonw_array(j);
 	while ((g = map_next(m->guests, &it)))
-		if (backup_next(m, g).us == INT64_MAX && backup_held(m, g, 0))
+		if (backup_next(m, g).us == INT64_MAX && backup_held(m, g, 0) && !g->is_probe)
 			jsonw_str(j, g->name);
 	jsonw_array_end(j);
 }

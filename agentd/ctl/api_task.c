@@ -4,6 +4,7 @@
 #include "rights.h"
 
 #include "base/mem.h"
+#include "policy/selftest.h"
 #include "policy/task.h"
 #include "policy/text.h"
 #include "runner/runner.h"
@@ -39,6 +40,9 @@ static int check_submit(struct api *api, const struct call *call, struct err *re
 	if (!api->services.runner || engine_model(api->engine)->level < TASK_LEVEL)
 		return err_set(ret_err, -EINVAL,
 			       "tasks need a cluster whose agents are all of this version");
+	if (task_kind_parse(call->params.kind) == TASK_SELFTEST &&
+	    engine_model(api->engine)->level < SELFTEST_LEVEL)
+		return err_set(ret_err, -EINVAL, "some agent is of an earlier release");
 	if (call->peer.is_delegate)
 		return err_set(ret_err, -EINVAL, "a task cannot submit another one");
 	return runner_check(api->services.runner, &call->peer, ret_err);

@@ -13,6 +13,7 @@ struct helpers {
 	const char *certify, *login; /* programs */
 	const char *certificate_file;
 	const char *browse; /* a program too; see api_browse.c */
+	const char *probe;  /* the image of a self-test's guest */
 };
 
 /* @answer is borrowed. If it is NULL, @err has -EINVAL for the helper's {error}, or else -EIO. */

@@ -32,6 +32,7 @@
 #include "proto/ring_config.h"
 #include "recorder/recorder.h"
 #include "repository/service.h"
+#include "proto/probe.h"
 #include "runner/runner.h"
 #include "storage/drbd.h"
 #include "storage/lvm.h"
@@ -81,7 +82,7 @@ struct agent {
 	struct observer *observer;
 	char audit_helper[PATH_MAX], audit_directory[PATH_MAX], uploads[PATH_MAX], spool_helper[PATH_MAX];
 	struct auditor *auditor;
-	char certify_helper[PATH_MAX], login_helper[PATH_MAX], certificate_file[PATH_MAX], browse_helper[PATH_MAX];
+	char certify_helper[PATH_MAX], login_helper[PATH_MAX], certificate_file[PATH_MAX], browse_helper[PATH_MAX], probe_image[PATH_MAX];
 	struct desk *desk;
 	struct goodbye *goodbye;
 	struct guard_link guard;
@@ -266,8 +267,9 @@ static int open_ctl(struct agent *a, struct err *ret_err)
 {
 	const struct ctl_services services = { &a->share.branches[SIDE_FOR_METER].side, a->repositories, a->recorder, a->inventory, a->runner,
 					       a->auditor, a->loop, a->uploads, a->spool_helper, a->options.web_user, child_runner_children(a->children),
-					       { a->certify_helper, a->login_helper, a->certificate_file, a->browse_helper } };
+					       { a->certify_helper, a->login_helper, a->certificate_file, a->browse_helper, a->probe_image } };
 
+	find_helper(PROBE_IMAGE, a->probe_image);
 	find_helper("domus-certify", a->certify_helper);
 	find_helper("domus-login", a->login_helper);
 	snprintf(a->certificate_file, sizeof(a->certificate_file), "%s/certificate.json", a->options.state_dir);

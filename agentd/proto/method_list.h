@@ -71,6 +71,13 @@ METHOD(TASK_DISCARD, task_discard, "task.discard", OPERATE,
 METHOD(TASK_KEEP, task_keep, "task.keep", OPERATE,
        "for a task's process: what it has created so far stays")
 
+METHOD(SELFTEST_DISK, selftest_disk, "selftest.disk", OPERATE,
+       "for a self-test's process: that node creates a volume with the test guest", POOL,
+       NEEDS(NAME, name), NEEDS(NODE, node), MAY(NAME, format))
+METHOD(SELFTEST_ASK, selftest_ask, "selftest.ask", OPERATE,
+       "for a self-test's process: {answer?} of its guest, if that comes within a moment",
+       NEEDS(NAME, name), REQUIRED(NUMBER, "order", at, 0, INT64_MAX))
+
 METHOD(JOB_LIST, job_list, "job.list", READ,
        "[JOB], each with its last run only, and without parts")
 METHOD(JOB_SHOW, job_show, "job.show", READ, "JOB; root also gets its program", NEEDS(NAME, name))

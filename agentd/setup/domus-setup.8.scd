@@ -17,7 +17,7 @@ domus-setup - create, join or leave a cluster
 # DESCRIPTION
 
 On the first host, *domus setup* inspects networks, storage, CPUs, watchdog and clock. It proposes a cluster, shows each file and command, and asks for confirmation.
-It ends with the warnings of *domus check* and a join command to paste on the next host. That host prints the command for the one after it.
+It ends with the warnings of *domus check*, the offer of *domus selftest* (*domus-selftest*(7)) and a join command to paste on the next host. That host prints the command for the one after it.
 
 Setup does only what the host lacks. So a second run finishes one that failed, adds a pool, a bridge or the guard later, or just prints a new join command.
 

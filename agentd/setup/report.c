@@ -128,6 +128,7 @@ void report_check(struct setup *s)
 			    "SERVER:/EXPORT, /DIRECTORY or /dev/DISK; without shared storage: man "
 			    "domus-copies");
 	report_watchdogs(s);
+	s->has_pool = json_array_size(pools);
 	if (!check)
 		report_left(s, "the agent did not answer: domus check");
 	json_array_foreach(json_object_get(check, "findings"), i, f)
@@ -141,6 +142,10 @@ void report_end(const struct setup *s, const char *token)
 	const char *seconds = s->options[OPTION_INVITE];
 
 	print_left(s, "Left to do:");
+	if (s->has_pool)
+		puts("\nOnce all hosts have joined, try them and their storage with a test "
+		     "guest:\n\n"
+		     "domus selftest");
 	if (token)
 		printf("\nTo add a host, paste this line there. It works once, within %s:\n\n"
 		       "domus setup --join %s\n",

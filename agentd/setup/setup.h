@@ -69,6 +69,7 @@ struct setup {
 	json_t *status;   /* the agent's; NULL: it does not answer */
 	bool is_member;
 	size_t voters; /* of the cluster, once this host is one */
+	bool has_pool; /* known once this host is a member */
 	struct wishes wishes;
 
 	json_t *facts, *proposal; /* texts by their headings */

@@ -4,6 +4,7 @@
 #include "downtime.h"
 
 #include "policy/alert.h"
+#include "policy/selftest.h"
 #include "policy/watchdog.h"
 #include "policy/update.h"
 
@@ -22,6 +23,8 @@ void alert_raise_notice(struct model *m, enum alert_kind kind, const char *subje
 {
 	struct recipient *r;
 
+	if (selftest_owner(m, subject))
+		return;
 	vec_each(r, &m->recipients)
 		mailbox_put(&r->box, alert_of(m, kind, subject, what));
 }

@@ -4,6 +4,7 @@
 
 #include "policy/accounts.h"
 #include "policy/nic.h"
+#include "policy/selftest.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -201,6 +202,7 @@ int apply_guest_define(struct model *m, const struct command *c, struct err *ret
 	} else {
 		g = mem_new(struct guest);
 		STRCPY(g->name, c->guest->name);
+		g->is_probe = selftest_owner(m, g->name);
 		map_put(m->guests, g->name, g);
 	}
 	definition_adopt(m, g, c->guest);

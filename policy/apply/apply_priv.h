@@ -51,6 +51,8 @@ void carry_hand_over(struct model *m, const struct guest *g);
 /* apply_repository.c; check_writable accepts NULL. */
 struct repository *apply_find_repository(const struct model *m, const char *name, struct err *ret_err);
 int repository_check_writable(const struct repository *r, struct err *ret_err);
+/* Whether one more task can begin in a repository. */
+bool repository_has_room(const struct model *m);
 /* apply_backup_job.c: @g is new, or has another name or other facts. A job that covers it now begins at its next time. */
 void backup_jobs_follow(const struct model *m, struct guest *g);
 /* apply_backup.c: a restored guest gets the schedule in @c, if that has one. */

@@ -168,18 +168,25 @@ int apply_repository_stored(struct model *m, const struct command *c, struct err
 	return 0;
 }
 
+bool repository_has_room(const struct model *m)
+{
+	const struct repository_task *t;
+	size_t running = 0;
+
+	vec_each(t, &m->repository_tasks)
+		running += !t->ended;
+	return running < RUNNING_MAX;
+}
+
 /* Frees the place of the oldest task that has ended, if one is needed. */
 static int make_room(struct model *m, struct err *ret_err)
 {
 	const struct repository_task *t, *oldest = NULL;
-	size_t running = 0;
 
-	vec_each(t, &m->repository_tasks) {
-		running += !t->ended;
+	vec_each(t, &m->repository_tasks)
 		if (t->ended && !oldest)
 			oldest = t;
-	}
-	if (running >= RUNNING_MAX)
+	if (!repository_has_room(m))
 		return err_set(ret_err, -EBUSY, "%d tasks are running in repositories; try again",
 			       RUNNING_MAX);
 	if (m->repository_tasks.n == MODEL_TASKS_MAX)

@@ -4,6 +4,8 @@
 #include "jobs.h"
 #include "tasks.h"
 
+#include "policy/selftest.h"
+
 struct task *task_add(struct model *m, enum task_kind kind)
 {
 	struct task *t;
@@ -46,7 +48,7 @@ static const struct {
 
 static bool keeps(const struct task *t, const struct command *c)
 {
-	return c->kind == CMD_TASK_KEEP ||
+	return (c->kind == CMD_TASK_KEEP && t->kind != TASK_SELFTEST) ||
 	       (last_steps[t->kind].said && c->kind == last_steps[t->kind].step);
 }
 
@@ -111,16 +113,19 @@ int apply_task_submit(struct model *m, const struct command *c, struct err *ret_
 
 	if (!n)
 		return -ENOENT;
-	if (!task_kind_has_process(kind))
+	if (!task_kind_has_process(kind) || (kind == TASK_SELFTEST && m->level < SELFTEST_LEVEL))
 		return err_set(ret_err, -EINVAL, "no task of this kind can be submitted");
 	if (!node_online(n) || !id_equal(&n->incarnation, &c->incarnation))
 		return err_set(ret_err, -EAGAIN, "%s is not online", n->name);
+	if (kind == TASK_SELFTEST && selftest_check_submit(m, ret_err) < 0)
+		return -EBUSY;
 	t = count_on(m, n) < TASKS_PER_NODE ? task_add(m, kind) : NULL;
 	if (!t)
 		return err_set(ret_err, -EBUSY,
 			       "too many tasks are running; see `domus task list`");
 	t->node = n->id;
 	t->incarnation = n->incarnation;
+	t->has_probes = kind == TASK_SELFTEST;
 	return 0;
 }
 
@@ -209,11 +214,12 @@ int tasks_check(const struct model *m, const struct command *c, struct err *ret_
 	struct task_object o;
 
 	if (!c->by_task)
-		return check_spares_restores(m, c, ret_err);
+		return check_spares_restores(m, c, ret_err)
+			       ?: selftest_check_command(m, NULL, c, ret_err);
 	if (!t || !t->node || t->state != TASK_RUNNING)
 		return err_set(ret_err, -ESTALE, "task %s has ended", NUM(c->by_task));
 	o = object_of(c);
-	return check_unclaimed(m, &o, t->id, ret_err) ?: part_check_command(m, c, ret_err);
+	return check_unclaimed(m, &o, t->id, ret_err) ?: part_check_command(m, c, ret_err) ?: selftest_check_command(m, t, c, ret_err);
 }
 
 struct task *apply_own_task(const struct model *m, const struct command *c, struct err *ret_err)
@@ -338,6 +344,8 @@ void tasks_follow(struct model *m, const struct command *c)
 
 		t->has_changed |= c && c->by_task == t->id && c->kind != CMD_TASK_CLAIM;
 		t->has_kept |= c && c->by_task == t->id && keeps(t, c);
+		if (t->kind == TASK_SELFTEST)
+			selftest_follow(m, t, c);
 		if (t->node)
 			leftovers_follow(m, t, c);
 		else if (t->state == TASK_RUNNING)
@@ -347,6 +355,7 @@ void tasks_follow(struct model *m, const struct command *c)
 			continue;
 		}
 		vec_free(&t->volumes);
+		vec_free(&t->repositories);
 		keep_as_past(m, t);
 		vec_remove(&m->tasks, i);
 	}

@@ -93,7 +93,7 @@ void accounts_follow(struct model *m, const struct guest *g)
 	struct account_rates *rates;
 	enum service_state next;
 
-	if (!g || !accounts_are_on(m))
+	if (!g || g->is_probe || !accounts_are_on(m))
 		return;
 	rates = rates_of(m->accounting, &g->uuid) ?: add_rates(m, &g->uuid);
 	next = state_of(g, rates->state);

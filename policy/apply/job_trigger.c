@@ -4,6 +4,8 @@
 #include "apply_priv.h"
 #include "jobs.h"
 
+#include "policy/selftest.h"
+
 uint64_t job_bit(const struct stored_job *job)
 {
 	return UINT64_C(1) << job->bit % JOBS_MAX;
@@ -114,7 +116,7 @@ void triggers_see(struct model *m, const struct event *e)
 	struct job_cause cause;
 	struct notice what;
 
-	if (!any_listens(m))
+	if (!any_listens(m) || selftest_owner(m, e->subject))
 		return;
 	what = notice_load(e->body.notice);
 	cause = (struct job_cause){ .time_us = e->time_us, .chain = trace(m, e) };

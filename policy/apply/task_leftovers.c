@@ -37,6 +37,11 @@ static void add(struct task *t, const struct volume *v, enum leftover_state stat
 	l->state = state;
 }
 
+void leftovers_add(struct task *t, const struct volume *v)
+{
+	add(t, v, LEFTOVER_DUE);
+}
+
 static void forget_guest(struct task *t)
 {
 	t->new_guest[0] = '\0';
@@ -183,6 +188,9 @@ static struct leftover *next_to_go(const struct model *m, const struct task *t)
 
 bool leftovers_can_go(const struct model *m, const struct task *t)
 {
+	if (t->kind == TASK_SELFTEST)
+		return t->state != TASK_RUNNING &&
+		       (selftest_can_clean(m, t) || (!t->has_probes && next_to_go(m, t)));
 	return t->state != TASK_RUNNING && !task_awaits_proof(m, t) &&
 	       (t->defined || next_to_go(m, t));
 }
@@ -220,6 +228,8 @@ int apply_task_clean(struct model *m, const struct command *c, struct err *ret_e
 	if (!t || !leftovers_can_go(m, t))
 		return err_set(ret_err, -ESTALE, "nothing of task %s can be removed now",
 			       NUM(c->operation));
+	if (t->kind == TASK_SELFTEST && selftest_can_clean(m, t))
+		return selftest_clean(m, t, ret_err);
 	if (t->defined)
 		remove_guest(m, t);
 	else

@@ -33,8 +33,23 @@ void leftovers_follow(const struct model *m, struct task *t, const struct comman
 /* All stays. */
 void leftovers_keep(struct task *t);
 void leftovers_drop_planned(struct task *t);
+/* @v is deleted unless the task succeeds; if it has ended, in any case. */
+void leftovers_add(struct task *t, const struct volume *v);
 /* CMD_TASK_CLEAN would be taken now. */
 bool leftovers_can_go(const struct model *m, const struct task *t);
+
+/* task_selftest.c */
+
+/* -EBUSY: a name that would belong to the self-test of this entry is in use. */
+int selftest_check_submit(const struct model *m, struct err *ret_err);
+/* Keeps a self-test to its own names, and others off them. @by is the task of @c, or NULL. */
+int selftest_check_command(const struct model *m, const struct task *by, const struct command *c,
+			   struct err *ret_err);
+/* Updates the repositories of @t after @c, which may be NULL. */
+void selftest_follow(const struct model *m, struct task *t, const struct command *c);
+/* Whether the ended @t can take a step other than deleting a volume, and that step. */
+bool selftest_can_clean(const struct model *m, const struct task *t);
+int selftest_clean(struct model *m, struct task *t, struct err *ret_err);
 
 /* task_tracked.c */
 

@@ -9,6 +9,7 @@
 #include "policy/job.h"
 #include "policy/records.h"
 #include "policy/rule.h"
+#include "policy/selftest.h"
 #include "policy/sites.h"
 #include "policy/text.h"
 
@@ -115,7 +116,8 @@ static void volumes_json(const struct model *m, struct jsonw *j)
 
 	begin_list(j, "volumes");
 	while ((v = map_next(m->volumes, &it)))
-		if (v->state == VOLUME_READY && !v->memory && !v->draft)
+		if (v->state == VOLUME_READY && !v->memory && !v->draft &&
+		    !selftest_owner(m, v->name))
 			volume_json(m, v, j);
 	jsonw_array_end(j);
 }
@@ -156,6 +158,8 @@ static void guests_json(const struct model *m, struct jsonw *j)
 
 	begin_list(j, "guests");
 	while ((g = map_next(m->guests, &it))) {
+		if (g->is_probe)
+			continue;
 		jsonw_object(j);
 		model_json_facts(j, &g->facts);
 		jsonw_kv_str(j, "manager", manager_text(g->manager));

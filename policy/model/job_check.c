@@ -77,6 +77,8 @@ int job_select(const struct model *m, enum object_type type, const char *set, jo
 		const struct rule *group = &rules->v.v[rules->v.n - 1];
 		const struct subject who = subject_of(type, record);
 
+		if (type == OBJECT_GUEST && ((const struct guest *)record)->is_probe)
+			continue;
 		if (set_has(group->guests ?: group->nodes, &who))
 			vec_push(ret, who.name);
 	}

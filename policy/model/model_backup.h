@@ -116,6 +116,7 @@ enum repository_action {
 	REPOSITORY_VERIFY,
 	REPOSITORY_DELETE,
 	REPOSITORY_PRUNE,
+	REPOSITORY_PURGE, /* of a self-test's backups; the guest is its prefix. Since level 10 */
 	REPOSITORY_ACTION_MAX,
 	REPOSITORY_ACTION_INVALID = -1
 };

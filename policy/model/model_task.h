@@ -37,6 +37,8 @@ enum task_kind {
 	TASK_JOB,
 	/* Policy starts its process. */
 	TASK_JOB_PART,
+	/* As the first ones; since level 10. */
+	TASK_SELFTEST,
 	TASK_KIND_MAX,
 	TASK_KIND_INVALID = -1
 };
@@ -89,6 +91,12 @@ struct leftover {
 	enum leftover_state state;
 };
 
+/* A repository in which a self-test may have backups. */
+struct used_repository {
+	char name[MODEL_NAME_MAX];
+	uint64_t purge; /* the index of the repository_task that deletes them; 0: none yet */
+};
+
 struct task {
 	uint64_t id; /* the ledger index at which it began */
 	enum task_kind kind;
@@ -112,6 +120,10 @@ struct task {
 	bool has_changed; /* anything but its own record */
 	bool has_kept;    /* a change that stays, however it ends */
 	bool repeats;     /* elsewhere, once its node is proven off */
+
+	/* Of a self-test; since level 10. */
+	bool has_probes; /* it may have guests, and volumes that are not in @volumes */
+	VEC(struct used_repository) repositories;
 };
 typedef VEC(struct task) task_list;
 

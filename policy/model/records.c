@@ -227,6 +227,7 @@ static const struct field guest_rows[] = {
 	ENUM(223, guest, install.phase, INSTALL_PHASE_MAX, install_phase_text, .since = 6),
 	TEXT(224, guest, install.pool, .since = 6),
 	ROW(72, BOOL, guest, install.unwritten, .since = 9),
+	ROW(148, BOOL, guest, is_probe, .since = 10),
 	ROW(35, U32, guest, last_move.downtime_ms, ALWAYS),
 	ROW(33, U32, guest, last_move.from, ALWAYS),
 	ROW(37, U64, guest, last_move.index, ALWAYS),

@@ -16,6 +16,7 @@ static const char *const repository_action_names[REPOSITORY_ACTION_MAX] = {
 	[REPOSITORY_VERIFY] = "verify",
 	[REPOSITORY_DELETE] = "delete",
 	[REPOSITORY_PRUNE] = "prune",
+	[REPOSITORY_PURGE] = "purge",
 };
 TABLE_DEFINE(repository_action, enum repository_action, REPOSITORY_ACTION_MAX)
 

@@ -26,6 +26,7 @@ static const char *const task_kind_names[TASK_KIND_MAX] = {
 	[TASK_MOVE] = "move",
 	[TASK_JOB] = "job",
 	[TASK_JOB_PART] = "job-part",
+	[TASK_SELFTEST] = "selftest",
 };
 TABLE_DEFINE(task_kind, enum task_kind, TASK_KIND_MAX)
 
@@ -57,6 +58,13 @@ static const struct field leftover_rows[] = {
 };
 static const struct record_type leftover_record = RECORD(leftover, leftover_rows);
 
+static const struct field used_repository_rows[] = {
+	TEXT(1, used_repository, name, ALWAYS),
+	ROW(2, U64, used_repository, purge),
+};
+static const struct record_type used_repository_record =
+	RECORD(used_repository, used_repository_rows);
+
 static const struct field task_rows[] = {
 	TEXT(1, task, actor.name),
 	ROW(2, U32, task, actor.node),
@@ -69,6 +77,7 @@ static const struct field task_rows[] = {
 	ROW(9, U32, task, exit_code),
 	ROW(24, BOOL, task, has_changed),
 	ROW(26, BOOL, task, has_kept),
+	ROW(27, BOOL, task, has_probes, .since = 10),
 	ROW(10, U64, task, id, ALWAYS),
 	ROW(11, ID, task, incarnation),
 	ENUM(12, task, kind, TASK_KIND_MAX, task_kind_text, ALWAYS),
@@ -81,6 +90,7 @@ static const struct field task_rows[] = {
 	TEXT(19, task, part.pool),
 	ENUM(20, task, part.type, OBJECT_TYPE_MAX, object_type_text),
 	ROW(25, BOOL, task, repeats),
+	LIST(28, task, repositories, MODEL_REPOSITORIES_MAX, used_repository_record, .since = 10),
 	TEXT(21, task, result),
 	ENUM(22, task, state, TASK_STATE_MAX, task_state_text, ALWAYS),
 	LIST(23, task, volumes, TASK_VOLUMES_MAX, leftover_record),
@@ -102,12 +112,12 @@ struct task *task_find(const struct model *m, uint64_t id)
 
 bool task_kind_has_process(enum task_kind kind)
 {
-	return kind >= TASK_INSTALL && kind <= TASK_APPLY;
+	return (kind >= TASK_INSTALL && kind <= TASK_APPLY) || kind == TASK_SELFTEST;
 }
 
 bool task_has_leftovers(const struct task *t)
 {
-	return t->volumes.n || t->defined;
+	return t->volumes.n || t->defined || t->has_probes || t->repositories.n;
 }
 
 bool task_is_on(const struct task *t, const struct node *n)
@@ -131,7 +141,8 @@ bool task_needs_node(const struct model *m, const struct node *n)
 	const struct task *t;
 
 	vec_each(t, &m->tasks)
-		if ((task_has_leftovers(t) || t->repeats) && task_is_on(t, n))
+		if ((task_has_leftovers(t) || t->repeats) && task_is_on(t, n) &&
+		    t->kind != TASK_SELFTEST)
 			return true;
 	return false;
 }

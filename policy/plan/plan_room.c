@@ -113,7 +113,8 @@ bool plan_rearrange(struct work *w, struct unit u)
 	const struct unit *other;
 	bool found;
 
-	if (w->served.n == 0 || w->served.n >= REARRANGED_MAX || anybody_moved(w->plan))
+	if (w->served.n == 0 || w->served.n >= REARRANGED_MAX || anybody_moved(w->plan) ||
+	    w->row.v[u.first]->record->is_probe)
 		return false;
 	vec_each(other, &w->served)
 		for (size_t i = other->first; i < other->first + other->n; i++)
@@ -169,7 +170,7 @@ static bool has_failed(const struct planner *p, const struct planner_guest *g, b
 
 bool plan_willing(const struct planner *p, const struct planner_guest *g, bool urgent)
 {
-	return plan_movable(p, g) && !has_failed(p, g, urgent) && !is_tied(p, g) && (urgent || has_rested(p, g));
+	return plan_movable(p, g) && !g->record->is_probe && !has_failed(p, g, urgent) && !is_tied(p, g) && (urgent || has_rested(p, g));
 }
 
 /* Who may leave @node: the smallest that is enough by itself, then larger ones, then the largest of the others. */
@@ -315,6 +316,8 @@ bool plan_make_room(struct work *w, struct unit u)
 	uint32_t here = w->row.v[u.first]->at, node;
 	struct ask a = plan_ask(w, u);
 
+	if (w->row.v[u.first]->record->is_probe)
+		return false;
 	w->urgent = here == NOWHERE;
 	plan_seat(w, u, NOWHERE);
 	node = clear_any(w, &a, here);

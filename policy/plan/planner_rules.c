@@ -144,6 +144,8 @@ void planner_rules_of_guest(struct planner *p, struct planner_guest *g)
 
 	sets_of(p->guest_sets, &(struct subject){ g->record->name, &g->record->facts }, &p->found);
 	vec_clear(&g->rules);
+	if (g->record->is_probe)
+		return;
 	if (g->record->manager == MANAGER_PACEMAKER)
 		return;	/* its constraints place it, and no rule here may refuse that */
 	vec_each(set, &p->found)

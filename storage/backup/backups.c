@@ -197,6 +197,21 @@ void shelf_sweep(int shelf)
 	free(all);
 }
 
+int shelf_remove(int root, const char *name)
+{
+	int shelf = openat(root, name, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
+	struct dirent **all = NULL;
+
+	if (shelf < 0)
+		return -1;
+	for (int i = scandirat(shelf, ".", &all, NULL, NULL); i-- > 0; free(all[i]))
+		if (is_id(all[i]->d_name, "") || is_id(all[i]->d_name, SHELF_PARTIAL))
+			remove_folder(shelf, all[i]->d_name);
+	free(all);
+	close(shelf);
+	return remove_folder(root, name);
+}
+
 static int remove_backup(int shelf, const char *id)
 {
 	char partial[NAME_MAX];

@@ -41,5 +41,7 @@ int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thoroug
 int shelf_delete(int shelf, const json_t *list, const char *full, struct err *ret_err);
 /* Removes what interrupted backups and deletions have left. */
 void shelf_sweep(int shelf);
+/* Removes the shelf @name of the directory @root, with all its backups. 0, or -1 and errno. */
+int shelf_remove(int root, const char *name);
 
 #endif

@@ -10,9 +10,12 @@
 #include "base/id.h"
 #include "base/mem.h"
 #include "base/jsonr.h"
+#include "policy/selftest.h"
 #include "policy/text.h"
 
+#include <dirent.h>
 #include <fcntl.h>
+#include <fnmatch.h>
 #include <sys/statvfs.h>
 #include <unistd.h>
 
@@ -327,6 +330,26 @@ static int prune(const struct work *w)
 	return 0;
 }
 
+static int purge(const struct work *w)
+{
+	struct dirent **all = NULL;
+	int n, r = 0;
+
+	if (!w->guest || fnmatch(SELFTEST_PREFIX "+([0-9])-", w->guest, FNM_EXTMATCH) != 0)
+		return err_set(w->err, -EINVAL, "only a self-test's backups can be purged");
+	n = scandirat(w->root, ".", &all, NULL, NULL);
+	if (n < 0)
+		return err_set(w->err, -EIO, "cannot read %s: %s", w->path, strerror(errno));
+	for (int i = 0; i < n; free(all[i++]))
+		if (!strncmp(all[i]->d_name, w->guest, strlen(w->guest)) &&
+		    shelf_remove(w->root, all[i]->d_name) < 0)
+			r = err_set(w->err, -EIO, "cannot delete %s/%s: %s", w->path,
+				    all[i]->d_name, strerror(errno));
+	free(all);
+	set_text(w, "text", SAY("deleted the self-test's backups in ", w->path));
+	return r;
+}
+
 static int store(const struct work *w)
 {
 	return configuration_store(w->root, w->request, w->result, w->err);
@@ -336,8 +359,8 @@ static const struct action {
 	const char *name;
 	int (*run)(const struct work *w);
 } actions[] = {
-	{ "mark", mark },     { "list", list },   { "verify", verify },
-	{ "delete", delete }, { "prune", prune }, { "store", store },
+	{ "mark", mark },   { "list", list },   { "verify", verify }, { "delete", delete },
+	{ "prune", prune }, { "store", store }, { "purge", purge },
 };
 
 static int run_action(struct work *w)

@@ -13,6 +13,7 @@
  *	        job?, one_claim?
  *	delete  guest, backup           {text, owner, newest_deleted, newest_left}
  *	prune   guest?                  {text, deleted}
+ *	purge   guest                   {text}; removes all subdirectories with this self-test's prefix
  *	store   see configuration.h
  *
  * With a backup, guest is the subdirectory that holds it. */

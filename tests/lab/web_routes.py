@@ -243,6 +243,11 @@ def tour_access(web, api):
 
 
 def tour_cluster(web, api):
+    api("POST /selftest", status=202, headers=ASYNC)
+    task = str(api("GET /tasks?kind=selftest")[-1]["id"])
+    wait_for(lambda: re.search("write +n1 +passed", api(f"GET /tasks/{task}/log")["text"]), 120, "the jailed self-test takes no step", 0.2)
+    web.cluster.ask("task", "cancel", task)
+    await_none(web.cluster)
     assert [api(f"GET /nodes/{node}/check?current=true")["node"] for node in ("n1", "n2")] == ["n1", "n2"]
     api("GET /nodes/n9/check", status=404)
     api("POST /cluster/disarm")

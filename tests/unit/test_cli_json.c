@@ -173,6 +173,8 @@ static void try_verb(const struct cli_noun *noun, const struct cli_verb *verb)
 		return;
 	if (noun->verbs == cli_report_verbs) /* needs a node: see test_report.py */
 		return;
+	if (noun->verbs == cli_selftest_verbs) /* likewise: see test_selftest.py */
+		return;
 	if (!strncmp(noun->name, "log", 3)) /* login and logout need a server: see web_clients.py */
 		return;
 	buf_printf(&line, "%s %s", noun->name, verb->name);

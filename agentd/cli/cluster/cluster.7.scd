@@ -132,11 +132,11 @@ Each node reports only what it sees. Without corosync or quorum, the command run
 *domus report* writes a .tar.gz that only root can read. It has _summary.txt_ and a directory for each node:
 
 - From each node: versions and packages, *status*, *check*, the state of its ledger, guard and corosync, its network, mounts and processes, and the journals of Domus, corosync and the kernel (the last 8000 lines of each, up to 1 MiB).
-- From the node that runs it: the configuration with all definitions and rules, events, tasks, volumes and the fence history. If its agent is down, the other nodes supply these.
+- From the node that runs it: the configuration with all definitions and rules, events, tasks, volumes, the fence history and the last *selftest*. If its agent is down, the other nodes supply these.
 
 The parts travel through the corosync ring, which needs neither quorum nor ssh. A node is missing if it is outside the ring, or if its agent is down or too old. The command names it and still succeeds; run it there too.
 
-The archive has no ledger, key file, answer file, task log, audit log, console output or arguments of processes. In everything else, each node replaces these with *[redacted]*:
+The archive has no ledger, key file, answer file, log of another task, audit log, console output or arguments of processes. In everything else, each node replaces these with *[redacted]*:
 
 - the values of fence devices' and recipients' parameters, except a device's address and outlet, and values of less than 8 bytes under a name that suggests no secret
 - repositories' keys, and the passwords and pre-shared keys in /etc/domus

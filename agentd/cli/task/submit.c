@@ -32,6 +32,7 @@ static const struct {
 	{ "cluster", "restore", TASK_CLUSTER_RESTORE, OPT_MAX, false },
 	{ "pool", "drain", TASK_POOL_DRAIN, OPT_MAX, false },
 	{ "apply", "", TASK_APPLY, OPT_MAX, false },
+	{ "selftest", "", TASK_SELFTEST, OPT_MAX, false },
 };
 
 static enum task_kind kind_of(const struct cli *cli, bool *ret_detaches)
@@ -82,7 +83,10 @@ static bool is_settled(const struct follower *f, const struct reply *r, int64_t 
 {
 	if (!strcmp(cli_str(r->result, "state"), "running"))
 		return waited_us > END_US;
-	return f->exit_code >= 0 || !cli_bool(r->result, "cleaning") || waited_us > CLEANING_US;
+	if (!cli_bool(r->result, "cleaning") || waited_us > CLEANING_US)
+		return true;
+	/* Only a self-test leaves its cleanup to the cluster when it exits by itself. */
+	return f->exit_code >= 0 && task_kind_parse(cli_str(r->result, "kind")) != TASK_SELFTEST;
 }
 
 /* The next command must not find the task still running. False: no agent answers. */

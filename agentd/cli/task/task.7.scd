@@ -40,6 +40,8 @@ These commands run in a process that the local agent starts and supervises:
 :  pool drain
 |  apply
 :  apply
+|  selftest
+:  selftest
 
 That process has the caller's user, rights, working directory, environment and standard input. *domus* shows its output, asks its questions, and exits with its exit code. *--dry-run* needs no task. For a request over HTTPS it runs in a jail instead; see *domus-webd*(8).
 
@@ -82,7 +84,7 @@ After *ledger force* or *ledger import* nothing is deleted, since a guest may ha
 
 # TWO TASKS AT ONCE
 
-Two tasks never change the same guest, template or volume, and only one *apply* or *cluster restore* runs at a time. The second is refused with exit code 4, and names the first.
+Two tasks never change the same guest, template or volume, and only one *apply*, *cluster restore* or *selftest* runs at a time. The second is refused with exit code 4, and names the first.
 During a *backup restore*, *guest start* and *guest rename* of its guest are refused in the same way.
 Other commands are not held back. If one changes that guest, or Pacemaker starts it, the restore fails at its end, and changes nothing.
 No task delays a failover. *node drain* and *node shutdown* warn of a node's tasks, and *cluster update* waits for them.

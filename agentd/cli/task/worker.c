@@ -240,6 +240,7 @@ int worker_main(void)
 	json_auto_t *job =
 		isatty(STDIN_FILENO) ? NULL : json_loadfd(STDIN_FILENO, 0, &(json_error_t){ 0 });
 	struct worker w = { .kind = task_kind_parse(cli_str(job, "kind")),
+			    .id = cli_int(job, "id"),
 			    .socket = cli_str(job, "socket"),
 			    .follower = -1 };
 	struct cli_io io = { stdin,

@@ -10,6 +10,7 @@
 
 struct worker {
 	enum task_kind kind;
+	int64_t id; /* 0: it runs a subcommand that is no task */
 	const char *socket;
 	struct client line; /* of a jailed one: its only connection, which all its steps share */
 	struct client_ops lent;

@@ -57,6 +57,14 @@ static bool start_reader(void *ctx, struct side_caller from, const char *data, s
 	return true;
 }
 
+static bool serve(void *ctx, struct side_caller from, const char *data, size_t len)
+{
+	struct wire w = wire_reader(data, len);
+
+	return wire_u8(&w) == RUNNER_PROBE ? probes_serve(ctx, from, &w)
+					   : start_reader(ctx, from, data, len);
+}
+
 int runner_read(struct runner *r, uint32_t node, const struct runner_question *q,
 		side_answer_fn *done, void *ctx)
 {
@@ -88,7 +96,7 @@ void logs_open(struct runner *r)
 					.answer = SIDE_LOG_ANSWER,
 					.own_node = engine_own_node,
 					.own_node_ctx = r->conf.engine,
-					.serve = start_reader,
+					.serve = serve,
 					.ctx = r };
 	env_random(&r->conf.env, &r->calls.ticket, sizeof(r->calls.ticket));
 	r->conf.side->message = on_message;
@@ -103,5 +111,6 @@ void logs_close(struct runner *r)
 		free(r->readers.v[i]);
 	}
 	vec_free(&r->readers);
+	probes_close(r);
 	side_calls_free(&r->calls);
 }

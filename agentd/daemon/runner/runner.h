@@ -61,7 +61,7 @@ const struct peer *runner_caller_of(const struct runner *r, int pid);
 /* The same for those of runner_run, whose conditions may be changed. */
 struct peer *runner_command_caller(const struct runner *r, int pid);
 
-enum runner_text { RUNNER_LOG, RUNNER_PART_LOG, RUNNER_SCAN };
+enum runner_text { RUNNER_LOG, RUNNER_PART_LOG, RUNNER_SCAN, RUNNER_PROBE };
 struct runner_question {
 	enum runner_text kind;
 	uint64_t task, offset; /* of a log */
@@ -69,6 +69,12 @@ struct runner_question {
 /* Reads up to PROTO_LOG_PART bytes on @node; as side_call. The answer -ENOENT: it has no such text. */
 int runner_read(struct runner *r, uint32_t node, const struct runner_question *q,
 		side_answer_fn *done, void *ctx);
+/*
+ * Sends a message of proto/probe.h to a self-test's guest, which has an owner; as side_call. The
+ * answer is the guest's as a wire_u64, or empty if there was none within a moment.
+ */
+int runner_ask_probe(struct runner *r, const struct guest *g, uint64_t order, side_answer_fn *done,
+		     void *ctx);
 /* Nothing is called with @ctx any more. */
 void runner_forget(struct runner *r, const void *ctx);
 

@@ -14,6 +14,7 @@ struct runner {
 	/* logs.c */
 	struct side_calls calls;
 	VEC(struct log_reader *) readers;
+	VEC(struct exchange *) exchanges; /* probes.c */
 };
 
 /* The standard input of `domus --task`. */
@@ -28,5 +29,10 @@ void commands_close(struct runner *r);
 
 void logs_open(struct runner *r);
 void logs_close(struct runner *r);
+
+/* As side_calls.serve, for a @question of runner_ask_probe whose kind has been read. */
+struct wire;
+bool probes_serve(struct runner *r, struct side_caller from, struct wire *question);
+void probes_close(struct runner *r);
 
 #endif

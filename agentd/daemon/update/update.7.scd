@@ -85,7 +85,7 @@ What a script or an operator may notice after an update from an earlier release:
 	For the same file, *guest define*, *image describe* and *import pacemaker* can give another disk order, bus, machine type, boot order or Secure Boot setting than before. Check with *--dry-run* before you define an existing guest again from its old file.
 
 *There are more commands*
-	*domus help all* and the completions list *cluster timing*, *cluster restore*, *guard test*, *pool accept*, *template define*, *repository*, *task*, *user*, *token*, *allow*, *audit*, and more subcommands of *backup*.
+	*domus help all* and the completions list *cluster timing*, *cluster restore*, *guard test*, *pool accept*, *template define*, *repository*, *selftest*, *task*, *user*, *token*, *allow*, *audit*, and more subcommands of *backup*.
 
 *Bridges*
 	A node that lacks a guest's bridge is refused before a start or migration, with exit code 4. *domus setup --bridge-on* on a member disarms and arms the cluster itself. A new cluster's bridge is VLAN-aware; existing ones, and those of hosts that join them, are not. See *domus-network*(7).

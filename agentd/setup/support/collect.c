@@ -123,6 +123,31 @@ static json_t *ask_events(struct collector *c)
 	return all;
 }
 
+/* The last self-test with its table, which only the node that has run it has; JSON's null: none. */
+static json_t *ask_selftest(struct collector *c)
+{
+	json_auto_t *tasks = ask(c, METHOD_TASK_LIST, NULL), *part = NULL;
+	_cleanup_(buf_free) struct buf output = { 0 };
+	json_t *task, *last = NULL;
+	size_t i;
+
+	json_array_foreach(tasks, i, task)
+		if (g_str_equal(text_at(task, "kind"), "selftest"))
+			last = task;
+	if (!last)
+		return json_null();
+	do {
+		json_int_t at = json_integer_value(json_object_get(part, "next"));
+
+		json_decref(part);
+		part = ask(c, METHOD_TASK_LOG,
+			   json_pack("{s:O, s:I}", "id", json_object_get(last, "id"), "at", at));
+		buf_printf(&output, "%s%s", text_at(part, "text"), text_at(part, "error"));
+	} while (json_is_true(json_object_get(part, "more")));
+	json_object_set_new(last, "output", json_string(buf_cstr(&output)));
+	return json_incref(last);
+}
+
 /* False: the ledger's secrets are unknown. */
 static bool add_answers(struct collector *c, bool with_cluster)
 {
@@ -139,6 +164,7 @@ static bool add_answers(struct collector *c, bool with_cluster)
 	if (with_cluster && configuration) {
 		add_json(c, "configuration.json", json_incref(configuration));
 		add_json(c, "events.json", ask_events(c));
+		add_json(c, "selftest.json", ask_selftest(c));
 	}
 	client_close(&c->client);
 	return configuration;

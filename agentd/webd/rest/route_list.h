@@ -11,6 +11,7 @@
 
 ROUTE(METHOD, GET, "/status", "status", STATUS, "Cluster")
 ROUTE(METHOD, GET, "/check", "check", CHECK, "Check")
+ROUTE(COMMAND, POST, "/selftest", "selftest", TASK_SUBMIT, "EndedTask", .task = "selftest")
 ROUTE(METHOD, GET, "/outline", "export", OUTLINE, "Outline")
 ROUTE(METHOD, GET, "/history", "top", HISTORY, "History")
 ROUTE(METHOD, GET, "/requests/{id}", "request", REQUEST, "Outcome")
