@@ -236,10 +236,11 @@ static void fill_users(struct model *m)
 {
 	const struct actor actor = { ACTOR_USER, 1, "ann" };
 	const struct task_object disk = { OBJECT_VOLUME, "p", "disk" };
-	struct task t = { 1, TASK_CLONE, TASK_LOST, actor, 1, { { 1 } }, disk, disk, 1, 1, 1, "bob", 1, "no", { 0 }, "web1", true, true, true, true };
+	struct task t = { 1, TASK_CLONE, TASK_LOST, actor, 1, { { 1 } }, disk, disk, 1, 1, 1, "bob", 1, "no", { 0 }, "web1", true, true, true, true, true, { 0 } };
 
 	vec_push(&m->past_tasks, t);
 	vec_push(&t.volumes, (struct leftover){ "p", "disk", 1, LEFTOVER_PLANNED });
+	vec_push(&t.repositories, (struct used_repository){ "nas", 1 });
 	vec_push(&m->tasks, t);
 	vec_push(&m->networks, (struct network){ "dmz", "br0", 20 });
 	vec_push(&m->users, (struct user){ "ann", { USER_USER, "shop" }, true, "$y$", true, "AB", 1, 2 });
