@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import shutil
 import tarfile
 from contextlib import ExitStack, contextmanager
 
@@ -124,7 +125,8 @@ def test_nothing_stays_when_it_is_killed(site, way):
         assert command.wait(120) != 0
     await_none(site)
     assert site.ask("task", "show", str(task))["state"] == ("cancelled" if way == "ctrl-c" else "lost")
-    assert not site.ask("events", "--after", str(mark), "--kind", "fence.*")["events"]
+    if way != "node":       # a crashed node that may still write to a disk is fenced, whosever it is
+        assert not site.ask("events", "--after", str(mark), "--kind", "fence.*")["events"]
     site.repair()
 
 
@@ -133,6 +135,22 @@ def test_one_node_cannot_write_to_the_repository(site):
         status, result, errors = selftest(site)
     assert status == 1 and rows(result, "failed") == [("pool default, raw", "back up (nas)", "n2")]
     assert f"mounts {REPOSITORY}" in errors
+
+
+def test_a_guest_starts_on_the_replaced_disk(site):
+    """Only n1 renames wrongly, so this also shows that the renames are not done by the guest's node."""
+    n1, shared = site.node("n1"), site.lab.folder / "srv"
+    shutil.copy("/usr/bin/ln", shared / "ln")
+    (shared / "stale-ln").write_text('#!/bin/sh\nold=${4%.*}-replaced.${4##*.}\n[ -e "$old" ] && exec /srv/ln "$old" "$4"\nexec /srv/ln "$@"\n')
+    (shared / "stale-ln").chmod(0o755)
+    n1.exec("mount", "--bind", "/srv/stale-ln", "/usr/bin/ln")
+    try:
+        status, result, errors = selftest(site)
+    finally:
+        n1.exec("umount", "--lazy", "/usr/bin/ln")
+    assert status == 1 and rows(result, "failed") == [(f"pool default, {kind}", "restore (nas)", "n3") for kind in ("raw", "qcow2")]
+    assert {row["why"] for row in result["steps"] if row["result"] == "failed"} == {"the guest runs on the disk that was replaced"}
+    assert "lookupcache" in errors
 
 
 def test_two_pools_and_a_network_that_is_not_connected(site):

@@ -57,7 +57,7 @@ The test's guests, volumes and backups have names that begin with *selftest-*_TA
 
 No rule, job or backup job selects a test guest. Its events trigger no job and no alert, and it is in neither the accounts nor the stored configuration. No guest migrates to make room for it; on a full node its start fails.
 
-When the task ends, the cluster deletes all that it has made, also if it was cancelled or killed or its node is lost. The test fences no node. A node that fails while it runs a test guest is treated as with any other guest.
+When the task ends, the cluster deletes all that it has made, also if it was cancelled or killed or its node is lost. The test fences no node. Only a node that is lost while it has a test guest or works on its disk is fenced, as with any guest.
 
 Only one *selftest*, *apply* or *cluster restore* runs at a time.
 
