@@ -74,6 +74,7 @@ static const struct {
 	[STORAGE_EXPORT] = { "export", ANY_TIME },
 	[STORAGE_ROOM] = { "make room for", 30 * US_PER_S },
 	[STORAGE_SPACE] = { "measure", 30 * US_PER_S },
+	[STORAGE_WATCH] = { "look at", 15 * US_PER_S },
 	[STORAGE_IDENTIFY] = { "mark", 30 * US_PER_S },
 };
 
@@ -87,6 +88,9 @@ static const struct {
 	  "the directory is not there: create it, or mount the storage" },
 	{ EXIT_BARE, -ENOMEDIUM, "the directory has no mark and no volumes" },
 	{ EXIT_UNMOUNTED, -ENODEV, "the directory has lost its mark and its volumes; is the share mounted?" },
+	{ EXIT_UNFIT, -EPERM, "other accounts cannot be kept out of it" },
+	{ EXIT_STALE, -ESTALE, "its file handle is stale" },
+	{ EXIT_REMOUNTED, -EREMCHG, "it was mounted anew" },
 	{ EXIT_SHRINKS, -EINVAL, "it is larger than that, and shrinking is not supported" },
 	{ EXIT_NO_SNAP, -ENODATA, "it has no such snapshot" },
 	{ EXIT_SMALLER, -EINVAL, "there is less to copy than there should be: a smaller disk by now, or a snapshot of a larger one: go back to that first" },
@@ -168,11 +172,13 @@ static int judge(const struct job *j, const struct child_end *end, struct err *r
 		return tell_absent(j, ret);
 	if (end->status == EXIT_EXISTS && j->work.op == STORAGE_EXPORT)
 		return err_set(ret, -EEXIST, "export to %s: there is a file of that name already: choose another name", j->work.file);
+	last_line(tool_file_cause(end->err), line);
+	if (end->status == EXIT_UNFIT && j->work.op == STORAGE_IDENTIFY)
+		return err_set(ret, -EINVAL, "%s %s", j->dir->path, line);
 	for (size_t i = 0; i < ARRAY_SIZE(exit_rows); i++)
 		if (exit_rows[i].status == end->status)
 			return err_set(ret, exit_rows[i].code, "%s %s%s%s: %s", what, j->dir->path,
 				       slash, volume, exit_rows[i].text);
-	last_line(tool_file_cause(end->err), line);
 	for (size_t i = 0; i < ARRAY_SIZE(message_rows); i++)
 		if (strstr(end->err, message_rows[i].text))
 			return err_set(ret, message_rows[i].code, "%s %s%s%s: %s", what,
@@ -253,6 +259,14 @@ static void finish_marks(struct job *j, struct err *err, const char *out, size_t
 	vec_free(&marks);
 }
 
+static void finish_watch(struct job *j, const struct err *err)
+{
+	struct job end = *j;
+
+	job_free(j);
+	end.fn.watch(end.arg, err, NULL, 0);
+}
+
 /* Each operation has its own kind of callback. @out: what the script has printed. */
 static void finish_any(struct job *j, struct err *err, const char *out, size_t len)
 {
@@ -262,6 +276,8 @@ static void finish_any(struct job *j, struct err *err, const char *out, size_t l
 		finish_space(j, err, out);
 	else if (j->work.op == STORAGE_IDENTIFY)
 		finish_marks(j, err, out, len);
+	else if (j->work.op == STORAGE_WATCH)
+		finish_watch(j, err);
 	else if (j->work.op == STORAGE_MAP)
 		finish_map(j, err, out);
 	else
@@ -582,6 +598,14 @@ static int dir_space(void *ctx, storage_space_fn *done, void *arg, struct err *r
 	return start(j, ret_err);
 }
 
+static int dir_watch(void *ctx, storage_watch_fn *done, void *arg, struct err *ret_err)
+{
+	struct job *j = job_new(ctx, STORAGE_WATCH, "", arg);
+
+	j->fn.watch = done;
+	return start(j, ret_err);
+}
+
 static int dir_identify(void *ctx, const char *ours, const char *instead, storage_marks_fn *done, void *arg, struct err *ret_err)
 {
 	struct job *j = job_new(ctx, STORAGE_IDENTIFY, "", arg);
@@ -633,6 +657,7 @@ const struct storage_backend storage_dir = {
 	.cancel = dir_cancel,
 	.list = dir_list,
 	.space = dir_space,
+	.watch = dir_watch,
 	.identify = dir_identify,
 	.map = dir_map,
 	.unmap = dir_unmap,

@@ -12,8 +12,10 @@
 # file system can do that.
 
 . storage/image/tools.sh
+. storage/share.sh
 
-[ -d "$1" ] || exit 43
+# Another node may just have renamed a volume.
+[ "$0" = watch ] || ask -- "$1/." >/dev/null 2>&1 || exit 43
 d=$1 v=$2 size=$3 t=$1/$4 format=$5 name=$6 from=$7 at=$8 how=" $9 " file=${10} object=${11} kind=${12} fromkind=${13} stamp=${14} rate=${15} salt=$4
 is() { case $how in *" $1 "*) ;; *) false ;; esac; }
 
@@ -80,7 +82,7 @@ begin_temp() {
 
 # A copy is as large as it is to be: by now there may be more, or less.
 fit() {
-	[ "$format" = raw ] && now=$(stat -c %s -- "$t") || now=$(number "$t" 24)
+	[ "$format" = raw ] && now=$(size_of "$t") || now=$(number "$t" 24)
 	[ "$now" -ge "$size" ] || exit 46
 	[ "$now" -eq "$size" ] || qemu-img resize -q --shrink -f "$format" -- "$t" "$size" || exit 1
 }
@@ -104,6 +106,7 @@ do_create() {
 	else
 		find_it "$from" "$fromkind"
 		if is thin; then
+			open_volumes "$f"
 			qemu-img create -q -f qcow2 -F "$e" -b "${f##*/}" -- "$t" || exit 1
 		elif [ -z "$at" ]; then copy "$f" "$e" || exit 1
 		elif [ "$e" = raw ]; then
@@ -123,12 +126,13 @@ do_create() {
 }
 
 do_clean() {
+	end_trial
 	rm -f -- "$t" "$t".*
 	unexport_image
 }
 
 # A creation may be cancelled when its file has just appeared. Only its time tells that file from another's.
-has_stamp() { [ -n "$stamp" ] && [ "$(stat -c %.9Y -- "$d/$v.$kind" 2>/dev/null)" = "$stamp" ]; }
+has_stamp() { [ -n "$stamp" ] && [ "$(ask -c %.9Y -- "$d/$v.$kind" 2>/dev/null)" = "$stamp" ]; }
 
 # The volume's own file goes last, since by it the rest is found again.
 do_remove() {
@@ -155,7 +159,7 @@ do_resize() {
 		[ "$now" -le "$size" ] || exit 44
 		[ "$now" -eq "$size" ] || qemu-img resize -q -f qcow2 --preallocation="$space" -- "$f" "$size" || exit 1
 	else
-		now=$(stat -c %s -- "$f") || exit 1
+		now=$(size_of "$f") || exit 1
 		[ "$now" -le "$size" ] || exit 44
 		[ "$now" -lt "$size" ] || exit 0
 		if is sparse; then truncate -s "$size" -- "$f"
@@ -188,7 +192,8 @@ do_snapshot() {
 	if [ "$e" = raw ]; then
 		rm -f -- "$p" || exit 1
 		if is in-use; then
-			rm -f -- "$d/$v@$name.raw" && fallocate -x -l "$(stat -c %s -- "$f")" -- "$t" && mv -fT -- "$t" "$p" || exit 1
+			rm -f -- "$d/$v@$name.raw" && fallocate -x -l "$(size_of "$f")" -- "$t" && mv -fT -- "$t" "$p" || exit 1
+			open_volumes "$p"
 			printf %s "$p"
 			exit 0
 		fi
@@ -237,6 +242,7 @@ do_export() {
 # proves that nothing was cut off. The header of a qcow2 says in 24 bytes from the eighth on where the name of
 # its base stands, how long that is (1023 at most, whatever it says), and the size.
 do_list() {
+	! mounted_with -t nfs,nfs4 || find "$d/" -maxdepth 1 -type f -exec stat --cached=never -- {} + >/dev/null 2>&1
 	find "$d" -maxdepth 1 -type f -name '*.raw' -printf '%s %b /%f\0' &&
 	find "$d" -maxdepth 1 -type f -name '*.qcow2' -exec sh -c '
 		for f; do
@@ -246,19 +252,36 @@ do_list() {
 		done' sh {} + && printf end
 }
 
-# Prints the format, which says how the file is called.
+# Prints the format, which says how the file is called. A guest can start, and mostly read, without an open mode.
 do_map() {
-	find_it "$v" "$kind"; printf %s "$e"
+	find_it "$v" "$kind"
+	open_volumes "$f"
+	printf %s "$e"
 }
 
 do_space() {
 	stat -f -c '%S %b %a' -- "$d"
 }
 
-# Files take what there is: a guest goes on when it is worth it.
+# A guest that its disk has stopped goes on when that is worth a try.
 do_room() {
+	find_it "$v" "$kind"
+	open_volumes "$f"
+	try_write "$f" || exit 1
 	# shellcheck disable=SC2004 # it is a product, not a number
 	free=$(stat -f -c '%S*%a' -- "$d") && [ $(($free)) -ge 16777216 ] || { echo 'No space left on device' >&2; exit 1; }
+}
+
+# What keeps guests from their disks. A directory that is missing or has no mark is do_identify's business.
+do_watch() {
+	said=$(ask -- "$d/." 2>&1) || case $said in
+	*'Stale file handle') mount_anew && exit 51 || exit 50 ;;
+	*'No such file or directory' | *'Not a directory') exit 0 ;;
+	*) echo "$said" >&2; exit 1 ;;
+	esac
+	[ -f "$d/@POOL_MARK@" ] || exit 0
+	try_write "$d/@POOL_MARK@" || exit 1
+	! needs_open_modes || close_directory || exit 49
 }
 
 # "IDENTITY PATH" of each mark, with a zero byte behind it. $file: what a folder without a mark, or with the
@@ -268,12 +291,14 @@ do_room() {
 #
 # Without either the marks of the folders above and below come too, as far as they are on the same file system:
 # what is mounted there is another disk, and its server may not answer. Links are not followed down, and the
-# search ends after a while.
+# search ends after a while. A folder that is no pool yet has to pass try_files.
 do_identify() {
 	m=@POOL_MARK@
 	is_mark() { [ -f "$1" ] && [ ! -L "$1" ]; }
 	read_mark() { head -c 127 -- "$1" | head -n 1 | tr -cd 'A-Za-z0-9:-'; }
 	tell() { ! is_mark "$1" || { read_mark "$1"; printf ' %s\0' "$1"; }; }
+	# The shell would miss an error that comes only at the close.
+	write_temp() { dd of="$t" conv=fsync status=none; }
 	accept=$d/@POOL_MARK_ACCEPT@
 	if [ -n "$file" ]; then
 		umask 022
@@ -281,15 +306,17 @@ do_identify() {
 		if ! is_mark "$d/$m"; then
 			[ "$name" != '@STORAGE_IF_USED@' ] || is_used || exit 47
 			printf '%s\n' "$file" 'This directory is a pool of a Domus cluster; see domus-storage(7) before you remove this file.' \
-				"site $(cat /proc/sys/kernel/random/uuid)" >"$t" && sync -- "$t" || exit 1
+				"site $(cat /proc/sys/kernel/random/uuid)" | write_temp || exit 1
 			ln -T -- "$t" "$d/$m" 2>/dev/null || is_mark "$d/$m" || exit 42
 			rm -f -- "$accept"
 			sync -- "$d"
 		elif [ -n "$name" ] && [ "$(read_mark "$d/$m")" = "$name" ]; then
-			{ printf '%s\n' "$file"; head -c 512 -- "$d/$m" | tail -n +2; } >"$t" && sync -- "$t" && mv -fT -- "$t" "$d/$m" || exit 1
+			{ printf '%s\n' "$file"; head -c 512 -- "$d/$m" | tail -n +2; } | write_temp && mv -fT -- "$t" "$d/$m" || exit 1
 			sync -- "$d"
 		fi
 		text=$(head -c 512 -- "$d/$m") || exit 1
+		# Guests may run on volumes that no step has opened yet.
+		is marked || [ "$(read_mark "$d/$m")" != "$file" ] || open_volumes "$d/" \( -name '*.raw' -o -name '*.qcow2' \)
 		printf '%s\n' "$text" | read_mark -
 		printf '@%s %s\0' "$(printf '%s\n' "$text" | sed -n '3s/^site \([0-9a-f]\{8\}\).*/\1/p')" "$d/$m"
 		exit 0
@@ -301,6 +328,7 @@ do_identify() {
 		exit 0
 	fi
 	top=$(cd -P -- "$d" && pwd -P) && disk=$(stat -c %d -- "$top") || exit 43
+	is_mark "$d/$m" || try_files
 	up=$top
 	while [ -n "$up" ] && [ "$(stat -c %d -- "$up")" = "$disk" ]; do
 		tell "$up/$m"

@@ -20,5 +20,6 @@ const char *const dir_steps[STORAGE_OP_MAX] = {
 	[STORAGE_EXPORT] = "export",
 	[STORAGE_ROOM] = "room",
 	[STORAGE_SPACE] = "space",
+	[STORAGE_WATCH] = "watch",
 	[STORAGE_IDENTIFY] = "identify",
 };

@@ -20,6 +20,9 @@
 #define EXIT_SMALLER  46
 #define EXIT_BARE     47 /* see STORAGE_IF_USED */
 #define EXIT_UNMOUNTED 48 /* with the word "marked": it has neither a mark nor a volume any more */
+#define EXIT_UNFIT     49 /* it cannot hold volumes safely; a trial's last line says why */
+#define EXIT_STALE     50 /* its NFS server does not know it by its file handle */
+#define EXIT_REMOUNTED 51 /* it was stale, and has been mounted anew */
 
 /* What a script is called with, after its name. */
 enum dir_arg {

@@ -269,7 +269,11 @@ int storage_work(struct storage *s, const char *pool, const struct storage_work 
 /* Gives up the work with this @arg, if it can be given up; @done comes in any case. */
 void storage_cancel(struct storage *s, const void *arg);
 int storage_space(struct storage *s, const char *pool, storage_space_fn *done, void *arg, struct err *ret_err);
-/* Looks for what nobody has ordered, and for disks that are about to be lost. -ENOTSUP: of this kind of pool nothing can be found. */
+/*
+ * Looks for what nobody has ordered, and for disks that are about to be lost. -ENOTSUP: of this kind of pool nothing can be found.
+ * A directory has no findings. Its @done gets -ETIMEDOUT, -EROFS, -EACCES, -ESTALE, -EPERM if other accounts cannot be kept out,
+ * -EREMCHG if it was stale and has been mounted anew, or another error.
+ */
 int storage_watch(struct storage *s, const char *pool, storage_watch_fn *done, void *arg, struct err *ret_err);
 /*
  * Tells the mark of a pool's place. A folder without one, or with the mark @instead (NULL: none), gets @ours first; several nodes may do that
