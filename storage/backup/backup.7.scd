@@ -18,7 +18,7 @@ _/usr/share/doc/domus/docs/recovery.md_ shows the steps for a lost file, guest, 
 
 # REPOSITORIES
 
-A repository is a directory that the nodes mount under one path. *repository create* writes the marker file _.domus-repository_ into it. A node that does not find the marker writes nothing there, and *domus status* shows an alarm. This keeps backups off the system disk when a share is not mounted. Backups that are already in the directory are unchanged.
+A repository is a directory that the nodes mount under one path. NFS and SMB both work; mount SMB with *file\_mode=0600,dir\_mode=0700*, or every account of a host can read the backups. *repository create* tries to write, rename and delete there, and then writes the marker file _.domus-repository_. A node that does not find the marker writes nothing there, and *domus status* shows an alarm. This keeps backups off the system disk when a share is not mounted. Backups that are already in the directory are unchanged.
 
 *--to* and *--in* take a repository's name. Without *--to* a backup goes where the guest's schedule, last backup or job points, or to the only repository. Without *--in*, Domus searches all repositories and the target directory of the guest's schedule. It warns of a repository that it cannot read, and goes on with the others: *backup verify* may then succeed with an older backup. Any node can list, verify, delete and restore. A node that sees the repository does the work and records an event. Members of the group _domus_ may do all of this except restore.
 
@@ -52,7 +52,7 @@ A disk is copied in full when it is new or has grown, when the guest has a new n
 
 *--compress*, or a job's *compress=yes*, compresses each block with zstd, which takes up to one CPU for each disk. A chain may mix compressed and uncompressed backups; *backup show* tells which one is. *backup schedule* does not compress.
 
-Backups use copy-before-write: a block is backed up before the guest may overwrite it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s.
+Backups use copy-before-write: a block is backed up before the guest may overwrite it, so a slow repository slows the guest's writes. If a write has waited 4 s, the backup fails and the guest keeps running. A backup also fails when the repository has accepted no data for 30 s. Removing one file may take ten minutes.
 
 A migration, a start, a stop or any change of the guest's devices or volumes interrupts a backup, which restarts afterwards. It also restarts after a restart of domus-agentd or the loss of the node. So a *backup create* that loses its agent exits with 7 while the backup continues; find it in *task list*, and wait for it with *task wait*. If the guest is renamed, the command and its task fail, but the backup restarts under the new name. Ctrl-C and *backup cancel* cancel a backup.
 

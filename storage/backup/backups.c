@@ -45,14 +45,17 @@ static struct line path_in(const char *id, const char *file)
 	return line_join((const char *const[]){ id, "/", file, NULL });
 }
 
-/* False: it cannot be read. */
+/* False: it cannot be read. NFS notices another node's renames and marks only when the directory is opened. */
 static bool read_text(int shelf, const char *id, const char *file, char ret[static MANIFEST_MAX])
 {
-	int fd = openat(shelf, path_in(id, file).text, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	int dir = openat(shelf, id, O_DIRECTORY | O_CLOEXEC);
+	int fd = dir < 0 ? -1 : openat(dir, file, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
 	ssize_t n = fd < 0 ? -1 : read(fd, ret, MANIFEST_MAX - 1);
 
 	if (fd >= 0)
 		close(fd);
+	if (dir >= 0)
+		close(dir);
 	ret[n < 0 ? 0 : n] = '\0';
 	return n >= 0;
 }
@@ -175,29 +178,50 @@ int shelf_check(int shelf, const json_t *list, const json_t *backup, const char 
 	}
 }
 
-static int remove_folder(int shelf, const char *name)
+/* 0, or an errno. NFS gives a file that is still open here a name of its own, and removes that at the close. */
+static int remove_file(int dir, const char *name, shelf_removals *removals)
 {
-	DIR *dir = fdopendir(openat(shelf, name, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC));
+	int code;
 
-	if (!dir)
-		return -1;
-	for (const struct dirent *e; (e = readdir(dir));)
-		unlinkat(dirfd(dir), e->d_name, 0);
-	closedir(dir);
-	return unlinkat(shelf, name, AT_REMOVEDIR);
+	if (name[0] == '.' && (!name[strspn(name, ".")] || !strncmp(name, ".nfs", strlen(".nfs"))))
+		return 0;
+	if (removals)
+		++*removals;
+	code = unlinkat(dir, name, 0) < 0 && errno != ENOENT ? errno : 0;
+	if (removals)
+		++*removals;
+	return code;
 }
 
-void shelf_sweep(int shelf)
+/* While a reader on a share keeps one of its files, the directory stays for a later sweep. */
+static int remove_folder(int shelf, const char *name, shelf_removals *removals)
+{
+	int dir = openat(shelf, name, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC), code = 0;
+	struct dirent **all = NULL;
+
+	if (dir < 0)
+		return -1;
+	for (int i = scandirat(dir, ".", &all, NULL, NULL); i-- > 0; free(all[i]))
+		code = remove_file(dir, all[i]->d_name, removals) ?: code;
+	free(all);
+	close(dir);
+	if (!code && unlinkat(shelf, name, AT_REMOVEDIR) < 0 && errno != ENOTEMPTY)
+		code = errno;
+	errno = code;
+	return code ? -1 : 0;
+}
+
+void shelf_sweep(int shelf, shelf_removals *removals)
 {
 	struct dirent **all = NULL;
 
 	for (int i = scandirat(shelf, ".", &all, NULL, NULL); i-- > 0; free(all[i]))
 		if (is_id(all[i]->d_name, SHELF_PARTIAL))
-			remove_folder(shelf, all[i]->d_name);
+			remove_folder(shelf, all[i]->d_name, removals);
 	free(all);
 }
 
-int shelf_remove(int root, const char *name)
+int shelf_remove(int root, const char *name, shelf_removals *removals)
 {
 	int shelf = openat(root, name, O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 	struct dirent **all = NULL;
@@ -206,18 +230,18 @@ int shelf_remove(int root, const char *name)
 		return -1;
 	for (int i = scandirat(shelf, ".", &all, NULL, NULL); i-- > 0; free(all[i]))
 		if (is_id(all[i]->d_name, "") || is_id(all[i]->d_name, SHELF_PARTIAL))
-			remove_folder(shelf, all[i]->d_name);
+			remove_folder(shelf, all[i]->d_name, removals);
 	free(all);
 	close(shelf);
-	return remove_folder(root, name);
+	return remove_folder(root, name, removals);
 }
 
-static int remove_backup(int shelf, const char *id)
+static int remove_backup(int shelf, const char *id, shelf_removals *removals)
 {
 	char partial[NAME_MAX];
 
 	snprintf(partial, sizeof(partial), "%s" SHELF_PARTIAL, id);
-	return renameat(shelf, id, shelf, partial) ?: remove_folder(shelf, partial);
+	return renameat(shelf, id, shelf, partial) ?: remove_folder(shelf, partial, removals);
 }
 
 static int mark_deleted(int shelf, const json_t *backup)
@@ -239,7 +263,8 @@ static const char *parent_of(const json_t *all, size_t i)
 						  : jsonr_str(backup, "parent");
 }
 
-int shelf_delete(int shelf, const json_t *list, const char *full, struct err *ret_err)
+int shelf_delete(int shelf, const json_t *list, const char *full, shelf_removals *removals,
+		 struct err *ret_err)
 {
 	json_auto_t *all = shelf_list(shelf), *needed = json_object();
 	const json_t *backup;
@@ -255,7 +280,8 @@ int shelf_delete(int shelf, const json_t *list, const char *full, struct err *re
 			    !strcmp(jsonr_str(listed, "full"), full);
 		bool is_base = json_object_get(needed, id) && !json_object_get(listed, "damaged");
 
-		if (goes && (is_base ? mark_deleted(shelf, backup) : remove_backup(shelf, id)) < 0)
+		if (goes && (is_base ? mark_deleted(shelf, backup)
+				     : remove_backup(shelf, id, removals)) < 0)
 			return err_set(ret_err, -EIO, "cannot delete %s: %s", id, strerror(errno));
 		if (!goes || is_base)
 			json_object_set(needed, parent_of(all, i), json_true());

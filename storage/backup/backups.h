@@ -14,6 +14,9 @@
 #define SHELF_SUMS     ".sums"    /* behind a disk's name: the checksums of its blocks */
 #define SHELF_VERSION  1
 
+/* Rises before and after each file's removal, so it is odd during one. Another process may watch it. */
+typedef _Atomic unsigned shelf_removals;
+
 /*
  * The manifests of all whole backups, the newest first. A damaged one is {id, full, damaged: true}.
  * One that stays only as the base of others has deleted: true.
@@ -36,12 +39,13 @@ int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thoroug
 
 /*
  * Deletes the backups of @list whose key full is @full, the newest first. Files that another backup
- * builds on stay until that is deleted too.
+ * builds on stay until that is deleted too. @removals may be NULL.
  */
-int shelf_delete(int shelf, const json_t *list, const char *full, struct err *ret_err);
+int shelf_delete(int shelf, const json_t *list, const char *full, shelf_removals *removals,
+		 struct err *ret_err);
 /* Removes what interrupted backups and deletions have left. */
-void shelf_sweep(int shelf);
+void shelf_sweep(int shelf, shelf_removals *removals);
 /* Removes the shelf @name of the directory @root, with all its backups. 0, or -1 and errno. */
-int shelf_remove(int root, const char *name);
+int shelf_remove(int root, const char *name, shelf_removals *removals);
 
 #endif

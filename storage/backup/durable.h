@@ -8,4 +8,10 @@
 /* Creates or replaces @name in the directory @dir, for its owner alone. Blocks until it is on disk. 0, or -EIO. */
 int durable_write(int dir, const char *name, const char *text, struct err *ret_err);
 
+/*
+ * Syncs and closes @fd: 0, or -1 and errno. Blocks. A file server may report a failed write only at the
+ * close, and SMB renames no directory with an open file in it.
+ */
+int durable_close(int fd);
+
 #endif

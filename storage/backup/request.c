@@ -6,6 +6,7 @@
 #include "configuration.h"
 #include "durable.h"
 #include "backups.h"
+#include "trial.h"
 
 #include "base/id.h"
 #include "base/mem.h"
@@ -27,6 +28,7 @@ struct work {
 	int root;
 	json_t *result;
 	struct err *err;
+	shelf_removals *removals;
 };
 
 static int read_mark(const char *path, char ret[static ID_TEXT_SIZE], struct err *ret_err)
@@ -71,11 +73,15 @@ static void set_text(const struct work *w, const char *key, const char *text)
 static int mark(const struct work *w)
 {
 	json_auto_t *text = json_sprintf("%s" MARK_TEXT, jsonr_str(w->request, "new_id"));
+	bool read_only = json_is_true(json_object_get(w->request, "read_only"));
 	char id[ID_TEXT_SIZE];
 	int r = read_mark(w->path, id, w->err);
 
-	if (r == -ENODEV && json_is_true(json_object_get(w->request, "read_only")))
+	if (r == -ENODEV && read_only)
 		return 0;
+	if ((r == 0 || r == -ENODEV) && !read_only &&
+	    trial_run(w->root, w->path, jsonr_str(w->request, "new_id"), w->err) < 0)
+		return -EIO;
 	if (r == -ENODEV)
 		r = durable_write(w->root, REQUEST_MARK, json_string_value(text), w->err)
 			    ?: read_mark(w->path, id, w->err);
@@ -249,7 +255,7 @@ static int delete_chain(const struct work *w, const json_t *all, const json_t *b
 
 	if (shelf < 0)
 		return err_set(ret_err, -EIO, "%s: %s", directory, strerror(errno));
-	r = shelf_delete(shelf, there, full, ret_err);
+	r = shelf_delete(shelf, there, full, w->removals, ret_err);
 	close(shelf);
 	json_array_foreach(there, i, one)
 		if (r == 0 && !strcmp(jsonr_str(one, "full"), full))
@@ -342,7 +348,7 @@ static int purge(const struct work *w)
 		return err_set(w->err, -EIO, "cannot read %s: %s", w->path, strerror(errno));
 	for (int i = 0; i < n; free(all[i++]))
 		if (!strncmp(all[i]->d_name, w->guest, strlen(w->guest)) &&
-		    shelf_remove(w->root, all[i]->d_name) < 0)
+		    shelf_remove(w->root, all[i]->d_name, w->removals) < 0)
 			r = err_set(w->err, -EIO, "cannot delete %s/%s: %s", w->path,
 				    all[i]->d_name, strerror(errno));
 	free(all);
@@ -389,11 +395,19 @@ static json_t *look_result(int r, const struct err *err)
 
 int request_run(const json_t *request, json_t **ret_result, struct err *ret_err)
 {
+	return request_run_counted(request, NULL, ret_result, ret_err);
+}
+
+int request_run_counted(const json_t *request, shelf_removals *removals, json_t **ret_result,
+			struct err *ret_err)
+{
 	const char *id = jsonr_str(request, "id"), *guest = jsonr_str(request, "guest");
 	json_auto_t *result = json_object();
 	struct err err = { 0 };
-	struct work w = { request, jsonr_str(request, "path"), *guest ? guest : NULL, -1, result,
-			  &err };
+	struct work w = {
+		request, jsonr_str(request, "path"), *guest ? guest : NULL, -1, result, &err,
+		removals
+	};
 	int r = *id ? request_check_mark(w.path, id, &err) : 0;
 
 	if (!strcmp(jsonr_str(request, "action"), "look")) {

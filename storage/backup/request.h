@@ -5,7 +5,8 @@
  * A request is {action, path, id?, claims?, ...}. With an id the directory must have that mark.
  *
  *	action  further keys            result
- *	mark                            {id?}; a directory without a mark gets new_id, unless read_only
+ *	mark                            {id?}; unless read_only, the directory has to pass
+ *	                                trial.h, and gets new_id if it has no mark
  *	look                            {presence, text}, as in CMD_REPOSITORY_SEEN
  *	list    guest?, one_claim?      {backups, missing, total, free, configurations}; {} if the
  *	                                guest's own claim cannot judge them
@@ -20,6 +21,8 @@
 #ifndef DOMUS_BACKUP_REQUEST_H
 #define DOMUS_BACKUP_REQUEST_H
 
+#include "backups.h"
+
 #include "base/err.h"
 
 #include <jansson.h>
@@ -28,6 +31,9 @@
 
 /* Blocks, for hours if it verifies. 0 and a new @ret_result, or a negative errno. */
 int request_run(const json_t *request, json_t **ret_result, struct err *ret_err);
+/* The same for a process that is watched for progress. */
+int request_run_counted(const json_t *request, shelf_removals *removals, json_t **ret_result,
+			struct err *ret_err);
 /* -ENODEV if the directory @path has no mark, and -EEXIST if it has another one than @id. */
 int request_check_mark(const char *path, const char *id, struct err *ret_err);
 

@@ -43,6 +43,25 @@ static void test_only_the_first_manifest_is_sound(void **state)
 	kit_rmdir(dir);
 }
 
+/* NFS keeps a file that is open under such a name, which nobody can remove. */
+static void test_removals_are_counted(void **state)
+{
+	char *dir = kit_mkdir();
+	shelf_removals removals = 0;
+
+	(void)state;
+	assert_int_equal(chdir(dir) ?: mkdir(ID SHELF_PARTIAL, 0700), 0);
+	kit_write(ID SHELF_PARTIAL "/disk0.qcow2", "");
+	kit_write(ID SHELF_PARTIAL "/disk0.sums", "");
+	kit_write(ID SHELF_PARTIAL "/.nfs0001", "");
+	shelf_sweep(AT_FDCWD, &removals);
+	assert_int_equal(removals, 4);
+	assert_int_equal(unlink(ID SHELF_PARTIAL "/.nfs0001"), 0);
+	shelf_sweep(AT_FDCWD, NULL);
+	assert_int_equal(access(ID SHELF_PARTIAL, F_OK), -1);
+	kit_rmdir(dir);
+}
+
 static void test_a_damaged_manifest_is_named(void **state)
 {
 	static const char *const paths[] = { "web1/" ID "/" SHELF_MANIFEST,
@@ -92,6 +111,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_only_the_first_manifest_is_sound),
+		cmocka_unit_test(test_removals_are_counted),
 		cmocka_unit_test(test_a_damaged_manifest_is_named),
 		cmocka_unit_test(test_either_checksum_finds_damage),
 	};

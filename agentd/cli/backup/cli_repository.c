@@ -7,8 +7,11 @@
 #include "cli/text.h"
 
 #include "policy/text.h"
+#include "backup/request.h"
 #include "backup/retention.h"
 #include "backup/seal.h"
+
+#include <sys/stat.h>
 
 #define LOOK_S 10 /* for all nodes to look at a new repository */
 
@@ -189,6 +192,19 @@ static void warn_of_pool(struct cli *cli, const char *path)
 	}
 }
 
+/* Domus has created the mark for root alone. SMB shows the modes of its mount instead. */
+static void warn_of_modes(struct cli *cli, const char *path)
+{
+	struct stat directory, mark;
+
+	if (stat(path, &directory) == 0 && stat(SAY(path, "/" REQUEST_MARK), &mark) == 0 &&
+	    directory.st_mode & S_IXOTH && mark.st_mode & S_IROTH)
+		cli_error(cli, 0,
+			  "every account of this host can read repository %s; mount an SMB share "
+			  "with file_mode=0600,dir_mode=0700",
+			  cli->args[0]);
+}
+
 static int report_new(struct cli *cli)
 {
 	_cleanup_(reply_clear) struct reply nodes = { 0 }, r = { 0 };
@@ -214,6 +230,7 @@ static int report_new(struct cli *cli)
 		cli_error(cli, 0, "repository %s is missing on %s; mount the same share there",
 			  f.name, nodes_of(repository, "missing_on").text);
 	warn_of_pool(cli, cli->args[1]);
+	warn_of_modes(cli, cli->args[1]);
 	if (!cli_bool(repository, "passphrase") && !cli_bool(repository, "read_only"))
 		cli_error(cli, 0,
 			  "repository %s has no passphrase, so it gets no scripts of jobs and no "

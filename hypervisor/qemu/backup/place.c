@@ -3,6 +3,7 @@
 #include "worker.h"
 
 #include "backup/catalog.h"
+#include "backup/durable.h"
 #include "backup/file_sums.h"
 #include "backup/request.h"
 #include "backup/backups.h"
@@ -123,7 +124,7 @@ bool place_prepare(struct keep *k)
 	shelf = mkdir(shelf_path(k).text, 0700) == 0 || errno == EEXIST ? open_shelf(k) : -1;
 	if (shelf < 0)
 		return refused(k);
-	shelf_sweep(shelf);
+	shelf_sweep(shelf, k->removals);
 	list = shelf_list(shelf);
 	last = json_array_get(list, 0);
 	each_disk(disk, k) {
@@ -145,7 +146,18 @@ bool place_prepare(struct keep *k)
 
 static bool sync_folder(const char *path)
 {
-	return fsync(open(path, O_DIRECTORY | O_CLOEXEC)) == 0;
+	int fd = open(path, O_DIRECTORY | O_CLOEXEC);
+
+	return fd >= 0 && durable_close(fd) == 0;
+}
+
+static bool write_manifest(const struct keep *k)
+{
+	_cleanup_(mem_freep) char *text = json_dumps(k->manifest, JSON_INDENT(2) | JSON_SORT_KEYS);
+	FILE *f = text ? fopen(FMT("%s/" SHELF_MANIFEST, partial(k).text), "wxe") : NULL;
+	bool synced = f && fputs(text, f) >= 0 && fflush(f) == 0 && fsync(fileno(f)) == 0;
+
+	return f && fclose(f) == 0 && synced;
 }
 
 /* Syncs its checksums, and completes its part of the manifest. */
@@ -168,16 +180,14 @@ bool place_commit(struct keep *k)
 {
 	const char *parent = jsonr_str(k->manifest, "parent");
 	int shelf = open_shelf(k);
-	FILE *f;
 
 	each_disk(disk, k)
 		if (!seal_disk(k, disk))
 			return false;
 	if (*parent && faccessat(shelf, parent, F_OK, 0) < 0)
 		return keep_fail(k, "backup %s, on which it builds, was deleted meanwhile", parent);
-	f = fopen(FMT("%s/" SHELF_MANIFEST, partial(k).text), "wx");
-	if (!f || json_dumpf(k->manifest, f, JSON_INDENT(2) | JSON_SORT_KEYS) < 0 || fflush(f) ||
-	    fsync(fileno(f)) < 0 || !sync_folder(partial(k).text))
+	/* SMB renames no directory with an open file in it. */
+	if (!write_manifest(k) || !sync_folder(partial(k).text))
 		return refused(k);
 	if (renameat(shelf, partial(k).text, shelf, jsonr_str(k->manifest, "id")) < 0 ||
 	    fsync(shelf) < 0)
@@ -194,7 +204,7 @@ bool place_prune(struct keep *k)
 					 jsonr_str(k->manifest, "guest"), "claims",
 					 json_object_get(k->order, "claims"));
 
-	if (request_run(request, &result, &k->err) < 0)
+	if (request_run_counted(request, k->removals, &result, &k->err) < 0)
 		return false;
 	if (jsonr_u64(result, "deleted"))
 		json_object_set(k->manifest, "pruned", json_object_get(result, "text"));
@@ -203,6 +213,6 @@ bool place_prune(struct keep *k)
 
 bool place_sweep(struct keep *k)
 {
-	shelf_sweep(open_shelf(k));
+	shelf_sweep(open_shelf(k), k->removals);
 	return true;
 }

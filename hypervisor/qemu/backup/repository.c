@@ -6,7 +6,7 @@
 
 static bool run(struct keep *k)
 {
-	return request_run(k->order, &k->manifest, &k->err) == 0;
+	return request_run_counted(k->order, k->removals, &k->manifest, &k->err) == 0;
 }
 
 bool keep_repository(struct keep *k)

@@ -85,22 +85,40 @@ static struct words read_io(pid_t pid)
 	return counts;
 }
 
-/* Progress is a change in the kernel's count of reads and writes. qemu-img's sockets count only at its server. */
+static unsigned removals(const struct keep *k)
+{
+	return k->removals ? *k->removals : 0;
+}
+
+static int limit_s(const struct keep *k)
+{
+	return k->cleans ? CLEAN_S : removals(k) % 2 ? REMOVE_S : STALL_S;
+}
+
+/*
+ * Progress is a change in the kernel's count of reads and writes, or a removed file. qemu-img's sockets
+ * count only at its server.
+ */
 bool keep_await(struct keep *k, pid_t pid, int fd)
 {
-	int64_t moved = keep_now_ms(), limit = (k->cleans ? CLEAN_S : STALL_S) * 1000;
+	int64_t moved = keep_now_ms();
+	int limit = limit_s(k);
 	struct words before = { "" };
 	int r;
 
-	while (!(r = keep_wait(k, fd, LOOK_MS)) && keep_now_ms() - moved < limit) {
-		struct words now =
-			keep_words("%s%s", read_io(pid).text, read_io(k->servers[0].pid).text);
+	while (!(r = keep_wait(k, fd, LOOK_MS))) {
+		struct words now = keep_words("%u%s%s", removals(k), read_io(pid).text,
+					      read_io(k->servers[0].pid).text);
 
-		if (strcmp(now.text, before.text))
+		if (strcmp(now.text, before.text)) {
 			moved = keep_now_ms();
+			limit = limit_s(k);
+		} else if (keep_now_ms() - moved >= limit * 1000L) {
+			break;
+		}
 		before = now;
 	}
-	return r > 0 || keep_fail(k, "nothing could be read or written for %d s", STALL_S);
+	return r > 0 || keep_fail(k, "nothing could be read or written for %d s", limit);
 }
 
 static bool await_end(struct keep *k, pid_t pid)
@@ -142,7 +160,7 @@ pid_t keep_fork(struct keep *k)
 	return pid;
 }
 
-bool keep_apart(struct keep *k, bool (*fn)(struct keep *k))
+static bool run_apart(struct keep *k, bool (*fn)(struct keep *k))
 {
 	int words = memfd_create("words", MFD_CLOEXEC);
 	pid_t pid = keep_fork(k);
@@ -164,6 +182,21 @@ bool keep_apart(struct keep *k, bool (*fn)(struct keep *k))
 		k->manifest = json_loadf(f, 0, NULL);
 	}
 	fclose(f);
+	return good;
+}
+
+bool keep_apart(struct keep *k, bool (*fn)(struct keep *k))
+{
+	void *shared = mmap(NULL, sizeof(*k->removals), PROT_READ | PROT_WRITE,
+			    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	bool good;
+
+	if (shared == MAP_FAILED)
+		return keep_fail(k, "mmap: %s", strerror(errno));
+	k->removals = shared;
+	good = run_apart(k, fn);
+	k->removals = NULL;
+	munmap(shared, sizeof(*k->removals));
 	return good;
 }
 

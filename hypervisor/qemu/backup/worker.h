@@ -6,6 +6,7 @@
 #ifndef DOMUS_QEMU_BACKUP_WORKER_H
 #define DOMUS_QEMU_BACKUP_WORKER_H
 
+#include "backup/backups.h"
 #include "base/mem.h"
 #include "hypervisor/backup_worker.h"
 #include "qemu/qmp.h"
@@ -16,7 +17,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#define STALL_S 30 /* a place that takes nothing for so long hangs */
+#define STALL_S  30  /* a place that takes nothing for so long hangs */
+#define REMOVE_S 600 /* a NAS can take minutes to remove one large file */
 
 struct keep {
 	json_t *order; /* from the agent */
@@ -27,6 +29,7 @@ struct keep {
 	int stream; /* of saved memory */
 	struct qmp_reader reader;
 	uint64_t calls;
+	shelf_removals *removals; /* shared with the child of keep_apart, while there is one */
 	struct server {
 		pid_t pid;    /* 0: none */
 		int socket;   /* QEMU has a copy */
