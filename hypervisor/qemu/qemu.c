@@ -51,6 +51,7 @@ void qemu_domain_free(struct domain *d)
 	qemu_quiesce_forget(d);
 	qemu_change_forget(d);
 	qemu_relock_forget(d);
+	qemu_lend_forget(d);
 	stream_in_close(d->listening);
 	env_cancel(&d->q->env, &d->timer);
 	env_cancel(&d->q->env, &d->look);

@@ -9,7 +9,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #define COPY	"copy"
 #define LOOK_US (500 * US_PER_MS)
@@ -42,12 +41,11 @@ static void open_target(struct domain *d, unsigned disk, const char *path)
 {
 	_cleanup_(buf_free) struct buf args = { 0 };
 	struct jsonw w = jsonw_begin(&args);
-	struct stat st;
 	char name[16];
 
 	snprintf(name, sizeof(name), COPY "%u", disk);
 	jsonw_object(&w);
-	jsonw_kv_str(&w, "driver", stat(path, &st) == 0 && S_ISBLK(st.st_mode) ? "host_device" : "file");
+	jsonw_kv_str(&w, "driver", qemu_is_device(path) ? "host_device" : "file");
 	jsonw_kv_str(&w, "node-name", name);
 	jsonw_kv_str(&w, "filename", path);
 	jsonw_key(&w, "cache");

@@ -13,7 +13,6 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
@@ -268,13 +267,6 @@ void qemu_create_go_on(struct qemu *q)
 			qemu_create_fail(d, &err);
 }
 
-static bool is_device(const char *path)
-{
-	struct stat st;
-
-	return stat(path, &st) == 0 && S_ISBLK(st.st_mode);
-}
-
 /* The device file is there also if its module cannot be loaded. As under libvirt, an emulated guest goes without. */
 static bool has_vhost(const struct qemu *q, const struct guest_spec *spec)
 {
@@ -288,7 +280,7 @@ static bool has_vhost(const struct qemu *q, const struct guest_spec *spec)
 struct qemu_argv_args qemu_args_of(const struct qemu *q, const struct domain_args *args, bool devices[static SPEC_DRIVES_MAX])
 {
 	for (size_t i = 0; args->disk_paths && spec_volume(args->spec, i); i++)
-		devices[i] = is_device(args->disk_paths[i]);
+		devices[i] = qemu_is_device(args->disk_paths[i]);
 	return (struct qemu_argv_args){
 		.spec = args->spec,
 		.epoch = args->epoch,

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0
  * The QEMU driver: files for a QEMU that may open none. The agent opens each, and QEMU calls the
  * descriptor /dev/fdset/N. A link of that number in its home keeps the real path for later agents. */
+#include "chain_open.h"
 #include "launch.h"
 #include "qemu_int.h"
 
@@ -16,14 +17,12 @@
 #include <sys/xattr.h>
 #include <unistd.h>
 
-#define FDSET      "/dev/fdset/"
-#define CHAIN_MAX  16 /* thin copies of thin copies */
-#define HEADER_MAX 4096
+#define FDSET "/dev/fdset/"
 
+/* A blockdev-add whose files are being opened. */
 struct loan {
 	struct domain *d;
-	int sets[CHAIN_MAX];
-	size_t n;
+	struct chain_opening *opening; /* NULL: it could not be started */
 };
 
 /*
@@ -31,7 +30,7 @@ struct loan {
  * unmapped. So for a guest that stands still, a device's node is opened to QEMU's user until it is unmapped.
  * That takes an access list: udev may still be about to set the group of a new device.
  */
-static bool open_to_user(const struct domain *d, int fd, int flags, const struct stat *st)
+static bool open_to_user(const struct domain *d, const struct chain_file *f)
 {
 	const uint16_t both = htole16(ACL_READ | ACL_WRITE);
 	const struct {
@@ -46,112 +45,124 @@ static bool open_to_user(const struct domain *d, int fd, int flags, const struct
 			   { htole16(ACL_OTHER), 0, 0 },
 		   } };
 
-	return S_ISBLK(st->st_mode) && !state_runs(d->info.state) &&
-	       (flags & O_ACCMODE) == O_RDWR &&
-	       fsetxattr(fd, "system.posix_acl_access", &list, sizeof(list), 0) == 0;
+	return f->is_device && f->writable && !state_runs(d->info.state) &&
+	       fsetxattr(f->fd, "system.posix_acl_access", &list, sizeof(list), 0) == 0;
 }
 
-/* A file that cannot be opened keeps its name, so that QEMU's answer names it. */
-static void lend_file(struct loan *l, json_t *node, int flags)
+/* The next set of descriptors. With @path, its link is made. */
+static int new_set(struct domain *d, const char *path)
 {
-	const char *path = jsonr_str(node, "filename");
-	int fd = open(path, flags | O_CLOEXEC, 0600);
 	_cleanup_(mem_freep) char *link = NULL;
-	char number[16], args[48];
-	struct stat st;
+	char number[16];
 
-	if (fd < 0)
-		return;
-	if (fstat(fd, &st) < 0 || open_to_user(l->d, fd, flags, &st)) {
-		close(fd);
-		return;
-	}
 	do {
-		snprintf(number, sizeof(number), "%d", ++l->d->last_fdset);
+		snprintf(number, sizeof(number), "%d", ++d->last_fdset);
 		free(link);
-		link = qemu_home_path(l->d, number);
-	} while (!(flags & O_CREAT) && symlink(path, link) < 0 && errno == EEXIST);
-	l->sets[l->n++] = l->d->last_fdset;
-	snprintf(args, sizeof(args), "{\"fdset-id\":%s}", number);
-	qmp_conn_call_fd(l->d->qmp, "add-fd", args, fd, qmp_ignore, NULL);
-	json_object_set_new(node, "filename", json_sprintf(FDSET "%s", number));
+		link = qemu_home_path(d, number);
+	} while (path && symlink(path, link) < 0 && errno == EEXIST);
+	return d->last_fdset;
 }
 
-/* The node for the base that a qcow2 file's header names, or NULL. Domus writes the base's format into each header. */
-static json_t *base_of(const char *path, json_t *cache)
+/* The file goes to QEMU before the command that waits at @place. A file that is not lent keeps its name, so that QEMU's answer names it. */
+static int lend_file(struct domain *d, const void *place, json_t *node, int fd, bool links)
 {
-	static const char is_qcow2[] = "\xe2\x79\x2a\xca\0\0\0\5qcow2";
-	union {
-		char bytes[HEADER_MAX];
-		struct {
-			uint64_t magic, at;
-			uint32_t len;
-		} base;
-	} head = { "" };
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	bool good = read(fd, &head, sizeof(head)) > 0;
-	size_t at = be64toh(head.base.at), len = be32toh(head.base.len);
-	json_t *name;
-	struct stat st;
+	int set = new_set(d, links ? jsonr_str(node, "filename") : NULL);
+	char args[48];
 
-	if (fd >= 0)
-		close(fd);
-	if (!good || !at || at >= HEADER_MAX || len > HEADER_MAX - at || path[0] != '/')
-		return NULL;
-	name = json_sprintf("%.*s%.*s",
-			    head.bytes[at] == '/' ? 0 : (int)(strrchr(path, '/') + 1 - path), path,
-			    (int)len, head.bytes + at);
-	good = name && stat(json_string_value(name), &st) == 0;
-	return json_pack("{s:s, s:b, s:O*, s:{s:s, s:o}}", "driver",
-			 memmem(head.bytes, at, is_qcow2, sizeof(is_qcow2) - 1) ? "qcow2" : "raw",
-			 "read-only", 1, "cache", cache, "file", "driver",
-			 good && S_ISBLK(st.st_mode) ? "host_device" : "file", "filename", name);
+	snprintf(args, sizeof(args), "{\"fdset-id\":%d}", set);
+	qmp_conn_pass_before(d->qmp, place, "add-fd", args, fd, chain_close_file);
+	json_object_set_new(node, "filename", json_sprintf(FDSET "%d", set));
+	return set;
 }
 
-/* A node without a word on its cache does as the node above it. */
-static bool is_direct(const json_t *node, bool above)
+static void send_command(struct domain *d, const void *place, const json_t *arguments,
+			 const int *sets, size_t n)
 {
-	const json_t *direct = json_object_get(json_object_get(node, "cache"), "direct");
+	_cleanup_(mem_freep) char *text = json_dumps(arguments, JSON_COMPACT);
 
-	return direct ? json_is_true(direct) : above;
+	qmp_conn_fill(d->qmp, place, text);
+	for (size_t i = 0; i < n; i++)
+		qmp_conn_callf(d->qmp, "remove-fd", qmp_ignore, NULL, "{s:i}", "fdset-id", sets[i]);
 }
 
-/* QEMU 7 sets O_DIRECT by itself. QEMU 10 takes a descriptor only if that flag is right already. */
-static void lend_chain(struct loan *l, json_t *node)
+/* The connection may have ended meanwhile, and has answered the command then. */
+static void chain_opened(void *ctx, struct chain *chain)
 {
-	bool direct = false;
+	_cleanup_(mem_freep) struct loan *l = ctx;
+	struct domain *d = l->d;
+	int sets[CHAIN_MAX];
+	size_t n = 0;
 
-	for (int depth = 0; json_is_object(node) && depth < CHAIN_MAX; depth++) {
-		json_t *file = json_object_get(node, "file") ?: node;
-		int mode = json_is_true(json_object_get(node, "read-only")) ? O_RDONLY : O_RDWR;
-
-		if (!strcmp(jsonr_str(node, "driver"), "qcow2") &&
-		    !json_object_get(node, "backing"))
-			json_object_set_new(node, "backing",
-					    base_of(jsonr_str(file, "filename"),
-						    json_object_get(node, "cache")));
-		direct = is_direct(node, direct);
-		lend_file(l, file, mode | (is_direct(file, direct) ? O_DIRECT : 0));
-		node = json_object_get(node, "backing");
+	vec_drop(&d->loans, l);
+	if (!d->qmp || !qmp_conn_awaits(d->qmp, l))
+		return;
+	for (struct chain_file *f = chain->files; f < chain->files + chain->n; f++) {
+		if (!open_to_user(d, f))
+			sets[n++] = lend_file(d, l, f->node, f->fd, true);
+		else
+			close(f->fd);
+		f->fd = -1;
 	}
+	send_command(d, l, chain->arguments, sets, n);
+}
+
+/* Takes @arguments. If no thread starts, the command times out. */
+static void lend_chain(struct domain *d, json_t *arguments, qmp_done_fn *done, void *ctx)
+{
+	struct loan *l = mem_new(struct loan);
+
+	l->d = d;
+	qmp_conn_reserve(d->qmp, l, "blockdev-add", done, ctx);
+	l->opening = chain_open(d->q->loop, arguments, chain_opened, l);
+	vec_push(&d->loans, l);
+}
+
+/* Its file is in the run directory. */
+static void lend_screen(struct domain *d, json_t *arguments, qmp_done_fn *done, void *ctx)
+{
+	int fd = open(jsonr_str(arguments, "filename"), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC,
+		      0600),
+	    set = 0;
+
+	qmp_conn_reserve(d->qmp, arguments, "screendump", done, ctx);
+	if (fd >= 0)
+		set = lend_file(d, arguments, arguments, fd, false);
+	send_command(d, arguments, arguments, &set, fd >= 0);
 }
 
 void qemu_lend(struct domain *d, const char *command, const char *arguments, qmp_done_fn *done,
 	       void *ctx)
 {
 	json_auto_t *args = json_loads(arguments ?: "{}", 0, NULL);
-	struct loan l = { .d = d };
 
-	if (d->record.confined && !strcmp(command, "blockdev-add"))
-		lend_chain(&l, args);
-	else if (d->record.confined && !strcmp(command, "screendump"))
-		lend_file(&l, args, O_WRONLY | O_CREAT | O_TRUNC);
-	else if (d->record.confined && !strcmp(command, "object-add"))
+	if (d->record.confined && !strcmp(command, "object-add"))
 		qemu_home_secrets(d, args);
-	qmp_conn_callf(d->qmp, command, done, ctx, "O", args);
-	for (size_t i = 0; i < l.n; i++)
-		qmp_conn_callf(d->qmp, "remove-fd", qmp_ignore, NULL, "{s:i}", "fdset-id",
-			       l.sets[i]);
+	if (d->record.confined && !strcmp(command, "blockdev-add"))
+		lend_chain(d, TAKE_PTR(args), done, ctx);
+	else if (d->record.confined && !strcmp(command, "screendump"))
+		lend_screen(d, args, done, ctx);
+	else
+		qmp_conn_callf(d->qmp, command, done, ctx, "O", args);
+}
+
+void qemu_lend_forget(struct domain *d)
+{
+	while (d->loans.n) {
+		struct loan *l = d->loans.v[--d->loans.n];
+
+		if (l->opening)
+			chain_open_cancel(l->opening);
+		free(l);
+	}
+	vec_free(&d->loans);
+}
+
+bool qemu_is_device(const char *path)
+{
+	struct stat st;
+
+	return strncmp(path, "/dev/", strlen("/dev/")) == 0 && stat(path, &st) == 0 &&
+	       S_ISBLK(st.st_mode);
 }
 
 const char *qemu_real_path(const struct domain *d, const char *file, char ret[static PATH_MAX])

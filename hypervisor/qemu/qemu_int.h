@@ -138,6 +138,7 @@ struct domain {
 	struct domain_info info;
 	struct qemu_record record; /* as it stands in the run folder */
 	int pidfd;
+	VEC(struct loan *) loans;
 	int last_fdset;
 	int words; /* its standard error (qemu_stderr.c), or -1 */
 	struct loop_fd *pid_watch;
@@ -265,10 +266,13 @@ void qemu_home_remove(const struct qemu *q, const struct id *uuid);
 
 /* qemu_fd_pass.c */
 /*
- * As qmp_conn_call, and QEMU gets the files that a blockdev-add, an object-add or a screendump names. The agent itself opens them:
- * not for places that may hang.
+ * As qmp_conn_call, and QEMU gets the files that a blockdev-add, an object-add or a screendump names. Does not block: later
+ * calls wait in the connection while an image is opened.
  */
 void qemu_lend(struct domain *d, const char *command, const char *arguments, qmp_done_fn *done, void *ctx);
+void qemu_lend_forget(struct domain *d);
+/* Looks only below /dev, so it touches no share. */
+bool qemu_is_device(const char *path);
 /* What QEMU calls @file: returns @file, or @ret. */
 const char *qemu_real_path(const struct domain *d, const char *file, char ret[static PATH_MAX]);
 
@@ -369,7 +373,7 @@ int qemu_mirror(void *drv, struct domain *d, const struct mirror_params *params,
 void qemu_room_begin(struct domain *d);
 void qemu_room_event(struct domain *d, const struct json_t *data);
 /* Of a disk that has stopped its guest, as query-block tells it: whether that may end by itself. */
-bool qemu_room_may_heal(const struct json_t *block);
+bool qemu_room_may_heal(const char *status, const char *file);
 void qemu_grown(void *drv, struct domain *d);
 
 /* qemu_watch.c: what QEMU and the kernel say by themselves. */

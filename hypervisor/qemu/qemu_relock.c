@@ -137,7 +137,7 @@ static void reopened(void *ctx, const struct err *err, const struct json_t *data
 
 static bool is_at_rest(const struct domain *d)
 {
-	return d->qmp && d->step == STEP_NONE && !d->copies.disks &&
+	return d->qmp && d->step == STEP_NONE && !d->copies.disks && !d->loans.n &&
 	       (d->info.state == DOMAIN_RUNNING || d->info.state == DOMAIN_PAUSED);
 }
 

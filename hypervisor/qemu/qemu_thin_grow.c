@@ -110,18 +110,15 @@ void qemu_room_event(struct domain *d, const struct json_t *data)
 	qemu_event(d, DOMAIN_EV_FILLS, "an image has nearly filled its device");
 }
 
-/* Only the scheme counts: QEMU writes an IPv6 address without its brackets, as in nbd://::1:10809/web. */
-static bool is_on_server(const char *file)
+/* QEMU names a node with options by all of them, in JSON. */
+static bool is_device(const char *file)
 {
-	return !strncmp(file, "nbd://", 6) || !strncmp(file, "iscsi://", 8);
+	return !strncmp(file, "/dev/", 5) || strstr(file, "\"host_device\"");
 }
 
-bool qemu_room_may_heal(const struct json_t *block)
+bool qemu_room_may_heal(const char *status, const char *file)
 {
-	const char *status = jsonr_str(block, "io-status");
-
-	return !strcmp(status, "nospace") ||
-	       (!strcmp(status, "failed") && is_on_server(jsonr_str(json_object_get(block, "inserted"), "file")));
+	return !strcmp(status, "nospace") || (!strcmp(status, "failed") && !is_device(file));
 }
 
 /* Of a disk in a file, or a server's, only this is known: that it took no more. */
@@ -135,8 +132,10 @@ static void status_known(void *ctx, const struct err *err, const struct json_t *
 		return;
 	json_array_foreach (data, i, block) {
 		int disk = disk_in(strstr(jsonr_str(block, "qdev"), "vdisk") ?: "", "vdisk", "");
+		const char *file = jsonr_str(json_object_get(block, "inserted"), "file");
+		char path[PATH_MAX];
 
-		if (disk < 0 || !qemu_room_may_heal(block))
+		if (disk < 0 || !qemu_room_may_heal(jsonr_str(block, "io-status"), qemu_real_path(d, file, path)))
 			continue;
 		d->info.fills[disk] = d->device_size[disk] ? d->device_size[disk] : 1;
 		d->info.may_heal = true;

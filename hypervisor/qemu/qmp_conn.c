@@ -30,6 +30,8 @@ struct call {
 	struct env_timer *timer;
 	struct buf line; /* while it is held back */
 	int fd;		 /* that goes with it, likewise; else -1 */
+	void (*closer)(int fd); /* NULL: close */
+	const void *place;	/* while it has no arguments yet */
 	bool oob, passes;
 };
 
@@ -37,6 +39,7 @@ struct call {
 struct passed {
 	int fd;
 	size_t at;
+	void (*closer)(int fd);
 };
 
 /* Invariant: @fd is -1 and @watch NULL once the connection has ended. */
@@ -71,10 +74,17 @@ static struct call *call_take(struct qmp_conn *c, uint64_t id)
 	return NULL;
 }
 
+static void close_by(void (*closer)(int fd), int fd)
+{
+	if (fd >= 0 && closer)
+		closer(fd);
+	else if (fd >= 0)
+		close(fd);
+}
+
 static void call_free(struct call *call)
 {
-	if (call->fd >= 0)
-		close(call->fd);
+	close_by(call->closer, call->fd);
 	buf_free(&call->line);
 	free(call);
 }
@@ -104,8 +114,7 @@ static void conn_end(void *ctx)
 
 static void forget_passed(struct qmp_conn *c)
 {
-	if (c->passed.fd >= 0)
-		close(c->passed.fd);
+	close_by(c->passed.closer, c->passed.fd);
 	c->passed.fd = -1;
 }
 
@@ -158,7 +167,7 @@ static void call_late(void *ctx)
 		env_timer(&c->env, &call->timer, QMP_TIMEOUT_US, call_late, call);
 		return;
 	}
-	err_set(&err, -ETIMEDOUT, "QEMU does not answer");
+	err_set(&err, -ETIMEDOUT, call->place ? "the file's storage does not answer" : "QEMU does not answer");
 	call_answer(call_take(c, call->id), &err, NULL);
 	conn_hang_up(c, &err);
 }
@@ -243,7 +252,7 @@ static void release(struct qmp_conn *c, struct call *call)
 {
 	if (call->fd >= 0) {
 		forget_passed(c);
-		c->passed = (struct passed){ call->fd, c->out.len };
+		c->passed = (struct passed){ call->fd, c->out.len, call->closer };
 	}
 	call->fd = -1;
 	buf_add(&c->out, call->line.data, call->line.len - call->passes);
@@ -265,7 +274,7 @@ static void release_all(struct qmp_conn *c)
 
 		if (c->ready && call->line.len && (!passing || call->oob))
 			release(c, call);
-		passing += call->passes;
+		passing += call->passes || call->place;
 		held += call->line.len;
 	}
 	if (c->out.len + held > OUT_MAX)
@@ -273,19 +282,68 @@ static void release_all(struct qmp_conn *c)
 	conn_write(c);
 }
 
-static struct call *call_add(struct qmp_conn *c, const char *execute, const char *arguments, bool oob, int fd, qmp_done_fn *done, void *ctx)
+/* It stands at @at in the queue, and is not sent before call_send. */
+static struct call *call_new(struct qmp_conn *c, size_t at, const char *execute, int fd, qmp_done_fn *done, void *ctx)
 {
 	struct call *call = mem_new(struct call);
 
-	*call = (struct call){ .conn = c, .id = ++c->last_id, .done = done, .ctx = ctx, .fd = fd, .oob = oob, .passes = fd >= 0 };
+	*call = (struct call){ .conn = c, .id = ++c->last_id, .done = done, .ctx = ctx, .fd = fd, .passes = fd >= 0 };
 	STRCPY(call->name, execute);
 	vec_push(&c->calls, call);
+	memmove(c->calls.v + at + 1, c->calls.v + at, (c->calls.n - 1 - at) * sizeof(*c->calls.v));
+	c->calls.v[at] = call;
 	env_timer(&c->env, &call->timer, QMP_TIMEOUT_US, call_late, call);
-	qmp_command(&call->line, call->id, execute, arguments, oob);
-	release_all(c);
-	if (c->fd < 0) /* ended before, or just now: the answer says so, from the loop */
+	if (c->fd < 0) /* it has ended: the answer says so, from the loop */
 		env_defer(&c->env, &c->end_timer, conn_end, c);
 	return call;
+}
+
+static void call_send(struct call *call, const char *arguments)
+{
+	call->place = NULL;
+	qmp_command(&call->line, call->id, call->name, arguments, call->oob);
+	release_all(call->conn);
+}
+
+static struct call *call_add(struct qmp_conn *c, const char *execute, const char *arguments, bool oob, int fd, qmp_done_fn *done, void *ctx)
+{
+	struct call *call = call_new(c, c->calls.n, execute, fd, done, ctx);
+
+	call->oob = oob;
+	call_send(call, arguments);
+	return call;
+}
+
+static size_t index_of(const struct qmp_conn *c, const void *place)
+{
+	size_t i = 0;
+
+	while (i < c->calls.n && c->calls.v[i]->place != place)
+		i++;
+	return i;
+}
+
+void qmp_conn_reserve(struct qmp_conn *c, const void *place, const char *execute, qmp_done_fn *done, void *ctx)
+{
+	call_new(c, c->calls.n, execute, -1, done, ctx)->place = place;
+}
+
+bool qmp_conn_awaits(const struct qmp_conn *c, const void *place)
+{
+	return index_of(c, place) < c->calls.n;
+}
+
+void qmp_conn_pass_before(struct qmp_conn *c, const void *place, const char *execute, const char *arguments, int fd, void (*closer)(int fd))
+{
+	struct call *call = call_new(c, index_of(c, place), execute, fd, qmp_ignore, NULL);
+
+	call->closer = closer;
+	call_send(call, arguments);
+}
+
+void qmp_conn_fill(struct qmp_conn *c, const void *place, const char *arguments)
+{
+	call_send(c->calls.v[index_of(c, place)], arguments);
 }
 
 void qmp_conn_call(struct qmp_conn *c, const char *execute, const char *arguments,

@@ -59,6 +59,15 @@ void qmp_conn_call_slow(struct qmp_conn *c, const char *execute, const char *arg
  * The same with a descriptor beside it, which QEMU gets a copy of; @fd is closed here in any case.
  */
 void qmp_conn_call_fd(struct qmp_conn *c, const char *execute, const char *arguments, int fd, qmp_done_fn *done, void *ctx);
+/*
+ * A call whose arguments are not known yet. Later calls wait behind it, and its deadline runs. @place is any address that names it.
+ * The other two may be called while qmp_conn_awaits is true.
+ */
+void qmp_conn_reserve(struct qmp_conn *c, const void *place, const char *execute, qmp_done_fn *done, void *ctx);
+bool qmp_conn_awaits(const struct qmp_conn *c, const void *place);
+/* As qmp_conn_call_fd, just before that call. The answer is ignored, and @closer closes @fd. */
+void qmp_conn_pass_before(struct qmp_conn *c, const void *place, const char *execute, const char *arguments, int fd, void (*closer)(int fd));
+void qmp_conn_fill(struct qmp_conn *c, const void *place, const char *arguments);
 /* Out of band: works while QEMU's main loop is stuck. */
 void qmp_conn_call_oob(struct qmp_conn *c, const char *execute, const char *arguments,
 		       qmp_done_fn *done, void *ctx);

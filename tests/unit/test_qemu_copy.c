@@ -5,6 +5,7 @@
 #include "qemu/qemu_int.h"
 
 #include <fcntl.h>
+#include <signal.h>
 #include <sys/mman.h>
 
 #define BYTES	(64 * 1024 * 1024)
@@ -138,6 +139,35 @@ static void let_it_count(struct guest *g)
 
 	kit_loop_until(g->n->f->loop, guest_spoke, &speech, LIMIT_S, "the guest's word");
 	close(speech.fd);
+}
+
+static bool is_being_opened(void *lease)
+{
+	return fcntl(*(int *)lease, F_GETLEASE) != F_WRLCK;
+}
+
+/* A lease holds an open as a share does that hangs. The kernel would take it away from a loop that waited. */
+static void test_the_loop_goes_on_while_a_file_does_not_open(void **state)
+{
+	struct fixture *f = *state;
+	struct answer answer = { 0 };
+	struct guest g;
+	struct err err;
+	int lease;
+
+	set_up_guest(f, &g);
+	signal(SIGIO, SIG_IGN);
+	lease = open(g.copy, O_RDWR | O_CLOEXEC);
+	assert_int_equal(fcntl(lease, F_SETLEASE, F_WRLCK), 0);
+	assert_int_equal(keep(&g, &answer, &err), 0);
+	kit_loop_until(f->loop, is_being_opened, &lease, LIMIT_S, "the open");
+	let_it_count(&g);
+	assert_int_equal(answer.calls, 0);
+	assert_int_equal(fcntl(lease, F_SETLEASE, F_UNLCK), 0);
+	close(lease);
+	wait_done(f, &answer, "snapshot");
+	assert_true(counter_in(g.copy) > 0);
+	tear_down_guest(&g);
 }
 
 /* ---- a copy that is held ---- */
@@ -336,6 +366,7 @@ static void test_one_moment(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		QEMU_TEST(test_the_loop_goes_on_while_a_file_does_not_open),
 		QEMU_TEST(test_one_moment),
 		QEMU_TEST(test_copy_fails),
 		QEMU_TEST(test_copy_is_given_up),

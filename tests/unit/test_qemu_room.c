@@ -18,18 +18,15 @@ static void test_may_heal(void **state)
 		{ "failed", "nbd://10.0.0.7:10809/web", true },
 		{ "failed", "nbd://fd00::7:10809/web", true },
 		{ "failed", "nbd://[fd00::7]:10809/web", true },
-		{ "failed", "/srv/domus/web1", false },
+		{ "failed", "/srv/domus/web1", true },
 		{ "failed", "/dev/domus/fast/web1", false },
+		{ "failed", "json:{\"driver\": \"raw\", \"file\": {\"driver\": \"host_device\"}}", false },
 		{ "ok", "nbd://10.0.0.7:10809/web", false },
 	};
 
 	(void)state;
-	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		json_t *block = json_pack("{s:s, s:{s:s}}", "io-status", rows[i].status, "inserted", "file", rows[i].file);
-
-		assert_int_equal(qemu_room_may_heal(block), rows[i].heals);
-		json_decref(block);
-	}
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		assert_int_equal(qemu_room_may_heal(rows[i].status, rows[i].file), rows[i].heals);
 }
 
 extern const unsigned char fill_start[], fill_end[];
