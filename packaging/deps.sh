@@ -2,13 +2,14 @@
 # SPDX-License-Identifier: Apache-2.0
 # Debian packages that building, testing and the lab need.
 #
-#	deps.sh check [model|fuzz|vm|mapping|ocf|systems|web|office|files|clients|deb|rpm|packages]	names what is missing; status 1 if anything is
-#	deps.sh install [model|fuzz|vm|mapping|ocf|systems|web|office|files|clients|deb|rpm|packages]	installs it as root, else prints the command that does
+#	deps.sh check [model|fuzz|vm|mapping|ocf|systems|web|office|files|clients|shares|deb|rpm|packages]	names what is missing; status 1 if anything is
+#	deps.sh install [model|fuzz|vm|mapping|ocf|systems|web|office|files|clients|shares|deb|rpm|packages]	installs it as root, else prints the command that does
 #
 # With the word model: what make model needs, and nothing else. With fuzz, vm, mapping, ocf: what make fuzz, make
 # check-vm, make bench-mapping and make bench-ocf need beyond the rest. With systems: what make check-install
 # and make bench-guest need. With deb, rpm, packages: all that make deb, make rpm and make check-packages need.
 # With clients: the programs that test the HTTPS API and the examples of jobs.
+# With shares: the kernels and the NFS and SMB servers of labs with a NAS.
 # With web, office: what make case-web and make case-office need beyond the rest.
 #
 # Debian has neither GCC 16 nor Node.js 26, so this installs neither. Its own gcc builds the released versions for the tests.
@@ -43,6 +44,7 @@ files="guestfish linux-image-cloud-amd64 e2fsprogs"
 # Debian 13 has split two of these.
 clients="prometheus fence-agents python3-requests nginx-light ansible-core wrk restic"
 [ "$release" = 12 ] || clients="$clients promtool fence-agents-redfish"
+shares="user-mode-linux kmod e2fsprogs nfs-kernel-server samba cifs-utils python3-fusepy socat"
 office="mmdebstrap e2fsprogs smbclient libnfs-utils"
 deb="$build libosinfo-1.0-dev build-essential debhelper dh-apparmor po-debconf apt-utils"
 rpm="$build libosinfo-1.0-dev rpm"
@@ -101,7 +103,7 @@ have_lists() {
 install() {
 	# Other packages bring these along; Pacemaker's unit would start corosync too.
 	new_daemons=
-	for daemon in corosync tgt pacemaker logd ssh prometheus nginx; do
+	for daemon in corosync tgt pacemaker logd ssh prometheus nginx nfs-server rpcbind smbd nmbd samba-ad-dc; do
 		[ -e "/lib/systemd/system/$daemon.service" ] || new_daemons="$new_daemons $daemon"
 	done
 	forbid_daemons
@@ -127,6 +129,7 @@ web) all=$web ;;
 office) all=$office ;;
 files) all=$files ;;
 clients) all=$clients ;;
+shares) all=$shares ;;
 deb) all=$deb ;;
 rpm) all=$rpm ;;
 packages) all=$packages ;;
@@ -153,7 +156,7 @@ install)
 	install
 	;;
 *)
-	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems|web|office|files|clients|deb|rpm|packages]" >&2
+	echo "usage: deps.sh check|install [model|fuzz|vm|mapping|ocf|systems|web|office|files|clients|shares|deb|rpm|packages]" >&2
 	exit 2
 	;;
 esac

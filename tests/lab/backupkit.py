@@ -6,10 +6,10 @@ from __future__ import annotations
 import os
 import signal
 import subprocess
-from pathlib import Path
 
 from clusterkit import Cluster, cmdline
 from labkit import wait_for
+from labproc import name_of, send_signal
 from shellkit import Shell
 
 # A guest's agent that notes each order in /said, and freezes only once there is no file /slow.
@@ -24,7 +24,7 @@ class Kept(Shell):
 
     def __init__(self, cluster: Cluster, name: str, mib: int = 8, **wishes: object) -> None:
         super().__init__(cluster, name)
-        self.place = cluster.lab.folder / f"place-{name}"
+        self.place = cluster.lab.folder / f"srv/place-{name}"
         self.place.mkdir()
         cluster.ask("volume", "create", name, f"{mib}M")
         with cluster.disk(name).open("r+b") as disk:
@@ -77,7 +77,7 @@ class Kept(Shell):
 
     def keepers(self, name: str) -> list[int]:
         """Those processes of domus-keep that have this name."""
-        return [pid for pid in self.helpers("domus-keep") if Path(f"/proc/{pid}/comm").read_text().strip() == name]
+        return [pid for pid in self.helpers("domus-keep") if name_of(pid) == name]
 
     def freezing(self, *words: str) -> None:
         """Begins a backup, which then waits for the guest's agent."""
@@ -89,7 +89,7 @@ class Kept(Shell):
         """Begins a backup whose place takes nothing after the backup's moment. Returns the stopped writer."""
         self.freezing(*words)
         writer = self.keepers("backup-writer")[0]
-        os.kill(writer, signal.SIGSTOP)
+        send_signal(writer, signal.SIGSTOP)
         self.until("rm -f /slow; cat /said", "freeze\nthaw")
         return writer
 

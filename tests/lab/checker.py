@@ -33,12 +33,12 @@ from pathlib import Path
 sys.dont_write_bytecode = True
 
 from labcore import Lab, Node  # noqa: E402  (nothing may be written beside the sources)
-from labproc import LabError, arguments_of  # noqa: E402
+from labproc import LabError, arguments_of, connect_to, patient  # noqa: E402
 
-PERIOD_S = 0.01         # between two questions to one process
-ALONE_S = 0.1           # the same while its guest has no other process
-SILENCE_S = 0.25        # an answer older than this says nothing of the time since
-SEARCH_S = 0.3          # between searches for processes, if no socket has appeared before
+PERIOD_S = patient(0.01)        # between two questions to one process
+ALONE_S = patient(0.1)          # the same while its guest has no other process
+SILENCE_S = patient(0.25)       # an answer older than this says nothing of the time since
+SEARCH_S = patient(0.3)         # between searches for processes, if no socket has appeared before
 GUESTS = "run/domus/guests"
 
 
@@ -94,12 +94,12 @@ def option(arguments: list[str], name: str) -> str:
     return arguments[arguments.index(name) + 1] if name in arguments[:-1] else ""
 
 
-def spare_socket(pid: int, arguments: list[str], monitor: str) -> str:
-    """A spare QMP socket's path, as it can be reached from here."""
+def spare_socket(arguments: list[str], monitor: str) -> str:
+    """A spare QMP socket's path, as its process knows it."""
     for argument in arguments:
         if argument.startswith("socket,") and f"id={monitor}," in argument:
             path = re.search(r"path=([^,]+)", argument)
-            return f"/proc/{pid}/root{path.group(1)}" if path else ""
+            return path.group(1) if path else ""
     return ""
 
 
@@ -127,7 +127,7 @@ class Checker:
                 arguments = arguments_of(pid)
                 uuid = option(arguments, "-uuid")
                 if uuid and (pid, uuid) not in self.watched:
-                    self.begin(node, pid, uuid, spare_socket(pid, arguments, self.monitor))
+                    self.begin(node, pid, uuid, spare_socket(arguments, self.monitor))
 
     def begin(self, node: Node, pid: int, uuid: str, path: str) -> None:
         """Starts the watch of one process."""
@@ -144,7 +144,7 @@ class Checker:
     async def watch(self, process: Watched, path: str) -> None:
         """Watches one process until it is gone. One whose socket does not answer yet will be found again."""
         try:
-            reader, writer = await asyncio.open_unix_connection(path)
+            reader, writer = await asyncio.open_unix_connection(sock=await asyncio.to_thread(connect_to, process.pid, path))
         except OSError:
             del self.watched[process.pid, process.uuid]
             process.gone = time.time()

@@ -16,6 +16,7 @@ from pathlib import Path
 from typing import Callable
 
 from labkit import FETCHES_MAX, DomusFailed, Fetch, Lab, LabError, Node, WebClient, domus, guest_address, guest_spec, wait_for
+from labproc import read_proc
 
 NAME = "lab"
 VOLUME_SIZE = "1M"
@@ -232,7 +233,7 @@ class Cluster:
 def cmdline(pid: int) -> str:
     """A process's arguments, as one text; nothing when it has gone."""
     try:
-        return Path(f"/proc/{pid}/cmdline").read_text(errors="replace")
+        return read_proc(pid, "cmdline")
     except OSError:
         return ""
 

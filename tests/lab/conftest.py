@@ -30,7 +30,7 @@ pytest.register_assert_rewrite("webkit", "web_routes", "web_limits", "web_stream
 
 LOG_LINES = 60
 # These run first: at the end, each would keep one lab busy for minutes after the other has finished.
-LONG_FILES = ("test_recovery.py", "test_web.py", "test_xen.py")
+LONG_FILES = ("test_recovery.py", "test_shares.py", "test_web.py", "test_xen.py")
 REPORTS = build_folder() / "sanitizers" / str(os.getpid())
 numbers = itertools.count(1)
 os.environ.pop("DOMUS_HOST", None)      # it names a real cluster

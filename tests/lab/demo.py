@@ -14,6 +14,7 @@ import os
 import re
 import shlex
 import signal
+import socket
 import subprocess
 import sys
 import time
@@ -27,6 +28,8 @@ from demo_text import Mark, heading, say, shown, show_strip, strip, styled, tabl
 from labcore import SOURCE  # noqa: E402
 from labkit import (Checker, Fetch, Lab, LabError, Node, WebClient, domus, guest_address, guest_spec,  # noqa: E402
                     longest_gap, lost_acknowledged, wait_for)
+from labproc import patient, read_proc  # noqa: E402
+from labtext import NETWORK  # noqa: E402
 
 GUEST = "web1"
 MIGRATIONS, FAILOVERS, DEATHS = 5, 3, 5
@@ -37,6 +40,7 @@ MARGIN_S = 0.15         # of a strip, before what it shows
 WARM_UP_S = 0.3         # a client is at work this long before anything is done to its guest
 AFTER_S = 0.5           # and this long after it
 TCP_ESTABLISHED = "01"
+NETWORK_HEX = socket.inet_aton(f"{NETWORK}.0")[2::-1].hex().upper()     # as /proc/net/tcp has it, after the host
 # A total of 0 ms means that QEMU was asked before it had reckoned.
 DOWNTIME = re.compile(r"in [1-9]\d* ms, downtime (\d+) ms")
 
@@ -258,14 +262,14 @@ class Demo:
             wait_for(lambda: self.streams(target) > before or order.poll() is not None, 60, "no stream begins", 0.002)
             cut = time.time()
             self.lab.isolate(target.name)
-            output = order.communicate(timeout=60)[0]
+            output = order.communicate(timeout=patient(60))[0]
         return cut, time.time(), output.strip()
 
     @staticmethod
     def streams(node: Node) -> int:
-        """How many TCP connections a node has: in a lab only a migration is one."""
-        with open(f"/proc/{node.life.pid}/net/tcp", encoding="ascii") as file:
-            return sum(line.split()[3] == TCP_ESTABLISHED for line in file)
+        """How many TCP connections a node has to other nodes: in a lab only a migration is one."""
+        rows = (line.split() for line in read_proc(node.anchor, "net/tcp").splitlines())
+        return sum(row[3] == TCP_ESTABLISHED and int(row[2][:2], 16) <= len(node.lab.nodes) and row[2][2:8] == NETWORK_HEX for row in rows)
 
     def show_cut(self, source: Node, target: Node, fetches: list[Fetch], cut: float) -> None:
         """The strip around the cut."""

@@ -10,7 +10,6 @@ from __future__ import annotations
 import json
 import os
 import re
-import select
 import signal
 import statistics
 import time
@@ -18,7 +17,7 @@ from pathlib import Path
 from typing import Iterable, NamedTuple
 
 from labkit import Lab, LabError, Node, domus, wait_for
-from labproc import stat_fields
+from labproc import end_process, read_proc, stat_fields
 
 NEW_RING = re.compile(r"A new membership .* was formed\. Members(?: joined:[ \d]+)? left: ([\d ]+)")
 
@@ -91,14 +90,9 @@ def log_time(line: str) -> float:
 
 def kill_and_wait(pid: int) -> tuple[float, float]:
     """Kills a process; returns when that was, and when the process was gone for anybody who looks."""
-    fd = os.pidfd_open(pid)
-    try:
-        killed = time.time()
-        signal.pidfd_send_signal(fd, signal.SIGKILL)
-        select.select([fd], [], [], 10)
-        return killed, time.time()
-    finally:
-        os.close(fd)
+    killed = time.time()
+    end_process(pid, signal.SIGKILL, 10)
+    return killed, time.time()
 
 
 def cpu_seconds(pid: int) -> float:
@@ -113,7 +107,7 @@ def cpu_seconds(pid: int) -> float:
 
 def rss_kib(pid: int) -> int:
     """A process's resident memory."""
-    text = Path(f"/proc/{pid}/status").read_text()
+    text = read_proc(pid, "status")
     return int(re.search(r"VmRSS:\s+(\d+)", text).group(1))
 
 

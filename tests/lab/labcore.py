@@ -10,7 +10,8 @@ Everything of a lab lies in its folder, BUILD/lab/NAME:
     n1/board cgroup    with a guard: its watchdog (labboard.py, labwatch.py), and where it sees its cgroup
     srv/domus          seen by all nodes as /srv/domus: the shared storage
     cuts               cables that are cut;  power  the program by which fence_lab switches a node on
-Nothing of it is in the host's own namespaces but the processes, and a cgroup for each node with a guard.
+    nas/               with LAB_SHARE: the NAS (labnas.py). Then it and each node have a kernel of their own (labkernel.py)
+Nothing of it is in the host's own namespaces but the processes, a cgroup for each node with a guard, and the views of those kernels' disks.
 """
 
 from __future__ import annotations
@@ -22,6 +23,7 @@ import os
 import shlex
 import shutil
 import signal
+import socket
 import subprocess
 import sys
 from pathlib import Path
@@ -29,10 +31,12 @@ from typing import Iterator
 
 import labboard
 import labempty
+import labkernel
+import labnas
 import labstate
 import labtext
-from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, end_process, is_alive, is_fork, is_stopped, is_zombie,
-                     name_of, parent, processes_in, read_life, send_signal, stat_fields, wait_for)
+from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, connect_to, end_process, inner_pid, is_alive, is_fork, is_stopped,
+                     is_traced, is_zombie, name_of, parent, patient, processes_in, read_life, send_signal, stat_fields, wait_for)
 
 SOURCE = Path(__file__).resolve().parent
 SWITCH = "switch"
@@ -41,7 +45,8 @@ WEB_USER = "www-data"       # every Debian has it
 UNITS = {"corosync": "corosync", "domus-agentd": "agent"}
 LOGS = {"agent": "agentd.log", "corosync": "corosync.out", "guardd": "guardd.log", "webd": "webd.log"}
 DEFAULTS = {"nodes": 0, "token": 1000, "token_coefficient": 0, "agents": True, "agent_args": [],
-            "links": 1, "link_mode": "active", "conf_edits": [], "quorate": True, "guard": False, "empty": False}
+            "links": 1, "link_mode": "active", "conf_edits": [], "quorate": True, "guard": False, "empty": False, "share": ""}
+SHARE_TOKEN = 3000          # as `domus setup` has it; a user-mode Linux has one CPU, and waits for its disk with it
 
 
 def build_folder() -> Path:
@@ -53,6 +58,15 @@ def require_root() -> None:
     """Namespaces need it."""
     if os.geteuid() != 0:
         raise LabError("a lab needs root: it makes network namespaces")
+
+
+def check_share(config: dict) -> None:
+    """Refuses what a lab with kernels cannot do, and installs what it needs."""
+    if config["share"] not in labnas.MOUNTS:
+        raise LabError(f"{config['share']!r} is no share: {', '.join(labnas.MOUNTS)}")
+    if config["guard"] or config["empty"] or config["links"] > 1:
+        raise LabError("a lab with a share has no guard, no empty hosts and no second link")
+    labkernel.require_packages()
 
 
 class Place:
@@ -76,12 +90,23 @@ class Place:
         """True while the place has its namespaces."""
         return is_alive(read_life(self.folder))
 
+    @property
+    def kernel(self) -> labkernel.Kernel | None:
+        """Its own, if it does not run on this machine's."""
+        return labkernel.Kernel(self) if (self.folder / labkernel.DISK).exists() else None
+
     def processes(self) -> list[int]:
         """All processes that run in the place."""
-        return [pid for pid in processes_in(self.life) if not is_zombie(pid)]
+        return self.kernel.processes() if self.kernel else self.outer_processes()
+
+    def outer_processes(self) -> list[int]:
+        """Those that this machine can signal. A user-mode Linux traces its processes, and panics if one of them gets SIGCONT."""
+        return [pid for pid in processes_in(self.life) if not is_zombie(pid) and not (self.kernel and is_traced(pid))]
 
     def command(self, *arguments: str) -> list[str]:
         """The command line that runs a command in the place."""
+        if self.kernel:
+            return self.kernel.command(*arguments)
         return ["nsenter", f"--net=/proc/{self.life.pid}/ns/net", "--", *arguments]
 
     def environment(self) -> dict[str, str]:
@@ -96,7 +121,7 @@ class Place:
     def exec(self, *arguments: str, check: bool = True, timeout: float = 60,
              stdin: str | None = None) -> subprocess.CompletedProcess:
         """Runs a command in the place; returns its output and status."""
-        done = subprocess.run(self.command(*arguments), env=self.environment(), timeout=timeout, text=True,
+        done = subprocess.run(self.command(*arguments), env=self.environment(), timeout=patient(timeout), text=True,
                               input=stdin, stdin=None if stdin is not None else subprocess.DEVNULL,
                               stdout=subprocess.PIPE, stderr=subprocess.PIPE)
         if check and done.returncode != 0:
@@ -110,7 +135,34 @@ class Place:
 
     def start(self, log: str, *arguments: str) -> int:
         """Starts a program that goes on by itself; returns its pid."""
+        if self.kernel:
+            return self.kernel.start(self.folder / log, list(arguments))
         return ask_holder(self.folder, self.folder / log, list(arguments))
+
+    def pid_of(self, pid: int) -> int:
+        """What the functions of labproc.py call a process that the place itself calls @pid."""
+        return inner_pid(self.life.pid, pid) if self.kernel else pid
+
+    @property
+    def anchor(self) -> int:
+        """A process that has the place's mounts and network for as long as the place is on."""
+        return self.pid_of(1) if self.kernel else self.life.pid
+
+    def connect(self, path: str, timeout_s: float | None = None) -> socket.socket:
+        """A connection to one of its UNIX sockets."""
+        return connect_to(self.anchor, path, timeout_s)
+
+    def power_on(self, number: int) -> None:
+        """Gives it fresh namespaces and a cable, and starts its kernel if it has one."""
+        if self.is_on:
+            raise LabError(f"{self.name} is on already")
+        self.power_off()        # what an ended first process may have left
+        old = read_life(self.folder)
+        self.lab.switch.start("nodes.log", str(self.lab.program("lab_node")), str(self.folder), self.name)
+        self.wait_for_life(old)
+        self.lab.switch.shell(labtext.cable(self.name, number, self.life.pid))
+        if self.kernel:
+            self.kernel.power_on(number)
 
     def wait_for_life(self, old: Life | None) -> None:
         """Waits until lab_node has written down a new life."""
@@ -121,6 +173,32 @@ class Place:
         """Ends all processes of the place at once."""
         subprocess.run([self.lab.program("fence_lab"), f"lab_dir={self.lab.folder}", f"port={self.name}",
                         "action=off", f"faults={'yes' if faults else 'no'}"], check=True)
+
+
+class Nas(Place):
+    """The file server of a lab with a share."""
+
+    def __init__(self, lab: Lab) -> None:
+        super().__init__(lab, labnas.NAME)
+
+    def prepare(self) -> None:
+        """What lies in the lab's srv moves to its disk."""
+        self.folder.mkdir()
+        labkernel.make_disk(self.folder, self.lab.folder / "srv")
+
+    def boot(self) -> None:
+        """Switches it on, and returns when it serves."""
+        self.power_on(labnas.NUMBER)
+        self.come_up()
+
+    def come_up(self) -> None:
+        """The rest of a boot, after power_on."""
+        self.kernel.await_boot("/srv", self.lab.folder / "srv")
+        self.shell(f"exec >>{shlex.quote(str(self.folder))}/servers.log 2>&1\n" + labnas.servers(self.folder, self.lab.config["share"]))
+
+    def export(self, options: str = labnas.OPTIONS) -> None:
+        """Changes the options of its NFS export; without any, it exports nothing."""
+        self.shell(labnas.export(options))
 
 
 class Node(Place):
@@ -134,6 +212,8 @@ class Node(Place):
         self.slice = self.folder / "cgroup/guests"
 
     def command(self, *arguments: str) -> list[str]:
+        if self.kernel:
+            return super().command(*arguments)
         return ["nsenter", "-t", str(self.life.pid), "-m", "-u", "-n", "--", *arguments]
 
     def prepare(self, corosync_conf: str) -> None:
@@ -145,16 +225,16 @@ class Node(Place):
             labempty.prepare(self.folder, self.lab.name, self.number, self.lab.build)
         if Path("/var/lib/usbutils").is_dir():      # libosinfo reads its usb.ids
             shutil.copytree("/var/lib/usbutils", self.folder / "lib/usbutils", dirs_exist_ok=True)
+        if self.lab.config["share"]:
+            labkernel.make_disk(self.folder, self.folder / "lib")
 
     def boot(self) -> None:
         """Switches the node on: fresh namespaces, an empty /run, corosync and the agent."""
-        if self.is_on:
-            raise LabError(f"{self.name} is on already")
-        self.power_off()        # what an ended first process may have left
-        old = read_life(self.folder)
-        self.lab.switch.start("nodes.log", str(self.lab.program("lab_node")), str(self.folder), self.name)
-        self.wait_for_life(old)
-        self.lab.switch.shell(labtext.cable(self.name, self.number, self.life.pid))
+        self.power_on(self.number)
+        self.come_up()
+
+    def furnish(self) -> None:
+        """Gives its namespaces their mounts and addresses."""
         if self.lab.config.get("guard"):
             self.fit_board()
         script = labtext.node_setup(self.folder, self.lab.folder / "srv", self.lab.build, self.number)
@@ -162,6 +242,15 @@ class Node(Place):
         if self.lab.config["links"] > 1:
             self.lab.switch.shell(labtext.second_cable(self.name, self.number, self.life.pid))
             self.shell(labtext.second_setup(self.number))
+
+    def furnish_kernel(self) -> None:
+        """The same for a kernel of its own."""
+        self.kernel.await_boot("/var/lib", self.folder / "lib")
+        self.shell(labtext.kernel_setup(self.folder, self.number) + labnas.node_mounts(self.lab.config["share"], self.folder, self.lab.folder / "srv"))
+
+    def come_up(self) -> None:
+        """The rest of a boot, after power_on."""
+        self.furnish_kernel() if self.kernel else self.furnish()
         if self.is_enabled("corosync"):
             self.daemon("corosync", "start")
         if self.lab.config.get("guard"):
@@ -194,9 +283,8 @@ class Node(Place):
 
     def daemon_pid(self, daemon: str) -> int:
         """The pid of the node's corosync or agent, 0 when it does not run. Their children do not count, even as orphans."""
-        life = self.life
-        pids = [pid for pid in processes_in(life)
-                if not is_fork(pid) and name_of(pid) == DAEMONS[daemon] and parent(pid) == life.pid and not is_zombie(pid)]
+        starter = self.kernel.starter() if self.kernel else self.life.pid
+        pids = [pid for pid in self.processes() if name_of(pid) == DAEMONS[daemon] and not is_fork(pid) and parent(pid) == starter and not is_zombie(pid)]
         return pids[0] if pids else 0
 
     def daemon_command(self, daemon: str) -> list[str]:
@@ -262,7 +350,7 @@ class Node(Place):
     def pause(self) -> None:
         """Stops all of the node's processes where they stand, as a virtual machine can be stopped."""
         def stop() -> bool:
-            running = [pid for pid in self.processes() if not is_stopped(pid)]
+            running = [pid for pid in self.outer_processes() if not is_stopped(pid)]
             for pid in running:
                 send_signal(pid, signal.SIGSTOP)
             return not running
@@ -270,7 +358,7 @@ class Node(Place):
 
     def resume(self) -> None:
         """Lets them go on; the holder last, so that it sees no more than it would have."""
-        for pid in sorted(self.processes(), key=lambda pid: pid == self.life.pid):
+        for pid in sorted(self.outer_processes(), key=lambda pid: pid == self.life.pid):
             send_signal(pid, signal.SIGCONT)
 
     def fault(self, kind: str) -> None:
@@ -352,9 +440,14 @@ class Lab:
                 return node
         raise LabError(f"{name} is no node of this lab: {', '.join(node.name for node in self.nodes)}")
 
+    @property
+    def nas(self) -> Nas | None:
+        """Its file server, if it has one."""
+        return Nas(self) if labnas.MOUNTS.get(self.config.get("share")) else None
+
     def place(self, name: str) -> Place:
-        """A node or the switch."""
-        return self.switch if name == SWITCH else self.node(name)
+        """A node, the NAS or the switch."""
+        return self.switch if name == SWITCH else self.nas if name == labnas.NAME and self.nas else self.node(name)
 
     @contextlib.contextmanager
     def lock(self) -> Iterator[None]:
@@ -370,11 +463,14 @@ class Lab:
         Wishes are those of DEFAULTS. "links" 2 gives the ring a second network; "conf_edits" are pairs of a text in
         corosync.conf and what stands there instead; with "quorate" False no ring is waited for; "guard" gives each node
         domus-guardd and a watchdog (see guardkit.py); "empty" hosts wait for `domus setup` (see labempty.py);
-        "xen" names the nodes that run a fake Xen (tests/xen/fake.h); "web" starts domus-webd."""
+        "xen" names the nodes that run a fake Xen (tests/xen/fake.h); "web" starts domus-webd; "share" is LAB_SHARE unless given."""
         require_root()
         if not 1 <= nodes <= 16:
             raise LabError(f"{nodes} nodes: a lab has 1 to 16")
-        config = {**DEFAULTS, "nodes": nodes, **wishes, "made_by": os.getpid()}
+        config = {**DEFAULTS, "nodes": nodes, "share": os.environ.get("LAB_SHARE", ""), **wishes, "made_by": os.getpid()}
+        if config["share"]:
+            check_share(config)
+            config["token"] = max(config["token"], SHARE_TOKEN)
         for name in ("lab_node", "fence_lab", *(["domus-agentd"] if config["agents"] else []),
                      *(["domus-guardd", "lab_board.so"] if config["guard"] else [])):
             self.program(name)
@@ -382,10 +478,18 @@ class Lab:
             self.take_down()
             self.prepare(config)
             self.start_switch()
-            for node in self.nodes:
-                node.boot()
+            self.boot_all()
         if config["quorate"] and not config["empty"]:
             self.wait_quorate()
+
+    def boot_all(self) -> None:
+        """Kernels boot side by side. The NAS serves before a node mounts it."""
+        if self.nas:
+            self.nas.power_on(labnas.NUMBER)
+        for node in self.nodes:
+            node.power_on(node.number)
+        for place in filter(None, (self.nas, *self.nodes)):
+            place.come_up()
 
     def prepare(self, config: dict) -> None:
         """Makes the lab's folder."""
@@ -405,6 +509,8 @@ class Lab:
             conf = conf.replace(old, new)
         for node in self.nodes:
             node.prepare(conf)
+        if self.nas:
+            self.nas.prepare()
 
     def start_switch(self) -> None:
         """Starts the process that holds the lab's network and is every node's parent."""
@@ -433,6 +539,7 @@ class Lab:
 
     def take_down(self, keep_logs: bool = False) -> None:
         """Ends what runs, also what a killed `up` has left, and removes the folder (but the logs, if wished)."""
+        labkernel.remove_views(self.folder)
         while True:
             places = sorted(path.parent.name for path in self.folder.glob("*/life"))
             # The switch last: it is the one that reaps.
@@ -449,6 +556,8 @@ class Lab:
         for name in ("srv", "power", "config.json", "cuts") if keep_logs else ():
             path = self.folder / name
             shutil.rmtree(path) if path.is_dir() else path.unlink(missing_ok=True)
+        for disk in self.folder.glob(f"*/{labkernel.DISK}"):
+            disk.unlink()
         if not keep_logs and self.folder.exists():
             shutil.rmtree(self.folder)
 
@@ -481,8 +590,8 @@ class Lab:
         self.set_cuts(self.cuts | ({(a, b)} if one_way else {(a, b), (b, a)}))
 
     def isolate(self, name: str) -> None:
-        """Pulls a node's cable."""
-        node = self.node(name).name
+        """Pulls the cable of a node, or of the NAS."""
+        node = self.place(name).name
         self.set_cuts(self.cuts | {(node, "*"), ("*", node)})
 
     def unplug(self, name: str, link: int) -> None:
@@ -495,9 +604,9 @@ class Lab:
         self.set_cuts(set())
 
     def boot(self, name: str) -> None:
-        """Switches a node on."""
+        """Switches a node on, or the NAS."""
         with self.lock():
-            self.node(name).boot()
+            self.place(name).boot()
 
     def status(self) -> dict[str, dict[str, object]]:
         """What each node does."""

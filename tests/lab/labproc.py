@@ -1,17 +1,28 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Processes and namespaces of a lab's nodes, as /proc shows them."""
+"""Processes and namespaces of a lab's nodes, as /proc shows them.
+
+A process in a node's own kernel (labkernel.py) has a pid that no process of this machine can have, and the functions here follow it there.
+"""
 
 from __future__ import annotations
 
+import functools
 import os
 import select
 import signal
 import socket
+import threading
 import time
 from pathlib import Path
 from typing import Callable, NamedTuple
 
+from labwire import Wire
+
 PF_FORKNOEXEC = 0x40    # in the flags of /proc/PID/stat
+PID_BITS = 22           # no kernel has a larger pid
+SLOWNESS = 5            # of a user-mode Linux
+ANYWHERE: dict[str, Callable] = {}
+wires = threading.local()
 
 
 class LabError(Exception):
@@ -26,8 +37,14 @@ class Life(NamedTuple):
     cookie: int
 
 
+def patient(seconds: float) -> float:
+    """A deadline, which is longer where the nodes have kernels of their own."""
+    return seconds * (SLOWNESS if os.environ.get("LAB_SHARE") else 1)
+
+
 def wait_for(condition: Callable[[], object], deadline_s: float, what: str, every_s: float = 0.005):
     """Waits until the condition gives something true, and returns that; fails when the time is up."""
+    deadline_s = patient(deadline_s)
     end = time.monotonic() + deadline_s
     while True:
         result = condition()
@@ -38,10 +55,81 @@ def wait_for(condition: Callable[[], object], deadline_s: float, what: str, ever
         time.sleep(every_s)
 
 
+def inner_pid(holder: int, pid: int) -> int:
+    """What this machine calls a process in the kernel of the place whose first process is @holder. With 0: one of this machine."""
+    return holder << PID_BITS | pid
+
+
+def split_pid(pid: int) -> tuple[int, int]:
+    """The reverse of inner_pid."""
+    return divmod(pid, 1 << PID_BITS)
+
+
+def call_kernel(holder: int, name: str, *arguments: object):
+    """Calls a function of labinit.py. Each thread keeps its connection, since a new one takes milliseconds."""
+    known = vars(wires)
+    try:
+        wire = known.pop(holder, None) or Wire.to(holder, patient(30))
+        wire.send(name, *arguments)
+        code, result = wire.receive()
+    except OSError as error:
+        raise LabError(f"the kernel beside process {holder} does not answer: {error}") from error
+    known[holder] = wire
+    if code:
+        raise OSError(code, result)
+    return result
+
+
+def anywhere(function: Callable) -> Callable:
+    """For a function whose first argument is a pid: it runs in that process's kernel. If that has ended, it finds no such process."""
+    @functools.wraps(function)
+    def follow(pid: int, *arguments: object):
+        holder, inside = split_pid(pid)
+        try:
+            return call_kernel(holder, function.__name__, inside, *map(plain, arguments)) if holder else function(pid, *arguments)
+        except LabError:
+            if not holder or Path(f"/proc/{holder}/cwd").exists():
+                raise
+        return function(1 << PID_BITS, *arguments)
+
+    def plain(value: object) -> object:
+        return int(value) if isinstance(value, signal.Signals) else value
+    ANYWHERE[function.__name__] = function
+    return follow
+
+
+@anywhere
+def read_proc(pid: int, name: str) -> str:
+    """A file in /proc/PID. Raises OSError when there is no such process."""
+    return Path(f"/proc/{pid}/{name}").read_bytes().decode(errors="replace")
+
+
+@anywhere
+def open_files(pid: int) -> list[str]:
+    """What its descriptors refer to."""
+    return [os.readlink(fd) for fd in Path(f"/proc/{pid}/fd").iterdir()]
+
+
+def connect_to(pid: int, path: str, timeout_s: float | None = None) -> socket.socket:
+    """A connection to a UNIX socket, by the path that a process knows. Raises OSError."""
+    holder, inside = split_pid(pid)
+    wire = Wire.to(holder, timeout_s) if holder else Wire(socket.socket(socket.AF_UNIX))
+    try:
+        if holder:
+            wire.call("connect", f"/proc/{inside}/root{path}")
+        else:
+            wire.socket.settimeout(timeout_s)
+            wire.socket.connect(f"/proc/{pid}/root{path}")
+    except OSError:
+        wire.socket.close()
+        raise
+    return wire.socket
+
+
 def stat_fields(pid: int) -> list[str]:
     """/proc/PID/stat from field 3 on: the name before it may hold blanks. Empty when there is no such process."""
     try:
-        return Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+        return read_proc(pid, "stat").rpartition(")")[2].split()
     except OSError:
         return []
 
@@ -60,30 +148,38 @@ def is_fork(pid: int) -> bool:
 
 def catches(pid: int, number: signal.Signals) -> bool:
     """True if the process has a handler for that signal."""
-    caught = Path(f"/proc/{pid}/status").read_text().split("SigCgt:")[1].split()[0]
+    caught = read_proc(pid, "status").split("SigCgt:")[1].split()[0]
     return bool(int(caught, 16) >> (number - 1) & 1)
 
 
 def is_stopped(pid: int) -> bool:
     """True for what has ended or is stopped. A frozen process sleeps on with its SIGSTOP, and takes it at the thaw."""
     try:
-        status = dict(line.split(":\t", 1) for line in Path(f"/proc/{pid}/status").read_text().splitlines() if ":\t" in line)
+        status = dict(line.split(":\t", 1) for line in read_proc(pid, "status").splitlines() if ":\t" in line)
     except OSError:
         return True
     state, pending = status["State"][0], int(status["ShdPnd"], 16)
     return state in "TZ" or (state == "S" and bool(pending >> (signal.SIGSTOP - 1) & 1))
 
 
+def is_traced(pid: int) -> bool:
+    """True for a process under ptrace, and for one that has ended."""
+    try:
+        return "\nTracerPid:\t0\n" not in read_proc(pid, "status")
+    except OSError:
+        return True
+
+
 def parent(pid: int) -> int:
     """The parent's pid, 0 when there is no such process."""
     fields = stat_fields(pid)
-    return int(fields[1]) if fields else 0
+    return inner_pid(split_pid(pid)[0], int(fields[1])) if fields else 0
 
 
 def name_of(pid: int) -> str:
     """The program's short name."""
     try:
-        return Path(f"/proc/{pid}/comm").read_text().strip()
+        return read_proc(pid, "comm").strip()
     except OSError:
         return ""
 
@@ -91,7 +187,7 @@ def name_of(pid: int) -> str:
 def arguments_of(pid: int) -> list[str]:
     """The command line."""
     try:
-        return Path(f"/proc/{pid}/cmdline").read_bytes().decode(errors="replace").split("\0")[:-1]
+        return read_proc(pid, "cmdline").split("\0")[:-1]
     except OSError:
         return []
 
@@ -130,6 +226,7 @@ def processes_in(life: Life) -> list[int]:
     return found
 
 
+@anywhere
 def send_signal(pid: int, number: int) -> None:
     """Signals a process that may just have ended."""
     try:
@@ -138,6 +235,7 @@ def send_signal(pid: int, number: int) -> None:
         pass
 
 
+@anywhere
 def end_process(pid: int, number: int, deadline_s: float) -> None:
     """Signals a process and waits until all of its threads are gone."""
     try:

@@ -4,20 +4,24 @@
 from __future__ import annotations
 
 import json
+import os
 import socket
 
-from labproc import LabError, wait_for
+from labproc import LabError, connect_to, patient, wait_for
 
 
 class Qmp:
     """A QMP connection that waits for each answer; for what tests do to a QEMU themselves."""
 
-    def __init__(self, path: str, deadline_s: float = 10) -> None:
+    def __init__(self, path: str, deadline_s: float = 10, pid: int = 0) -> None:
+        """@path is as the process @pid knows it; by default this one."""
+        def connect() -> socket.socket | None:
+            try:
+                return connect_to(pid or os.getpid(), os.path.abspath(path), patient(deadline_s))
+            except OSError:
+                return None     # not there yet, or left by a process that was killed
         self.events: list[dict] = []
-        self.socket = socket.socket(socket.AF_UNIX)
-        self.socket.settimeout(deadline_s)
-        # Not there yet, or left by a process that was killed.
-        wait_for(lambda: self.socket.connect_ex(path) == 0, deadline_s, f"{path} does not answer")
+        self.socket = wait_for(connect, deadline_s, f"{path} does not answer")
         self.file = self.socket.makefile("r")      # a write through it would discard the events that it has read ahead
         self.file.readline()
         self.do("qmp_capabilities")

@@ -20,7 +20,7 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING, Callable
 
-from labproc import LabError, arguments_of
+from labproc import LabError, arguments_of, split_pid
 from labqmp import Qmp
 
 if TYPE_CHECKING:
@@ -66,7 +66,7 @@ def ask_monitor(pid: int, monitor: str) -> str:
     found = re.search(f"socket,id={monitor},path=([^,]+)", " ".join(arguments_of(pid)))
     if not found:
         raise LabError("it has no such monitor")
-    qmp = Qmp(f"/proc/{pid}/root{found[1]}", ANSWER_S)
+    qmp = Qmp(found[1], ANSWER_S, pid)
     try:
         answers = [attempt(query, lambda: json.dumps(qmp.do(query), indent=1)) for query in QUERIES]
         registers = attempt("registers", lambda: str(qmp.do("human-monitor-command", **{"command-line": "info registers"})))
@@ -99,7 +99,7 @@ def node_state(node: Node) -> str:
         done = node.exec(*command, check=False, timeout=ANSWER_S)
         return done.stdout + done.stderr
     processes = attempt("processes", lambda: output(
-        "ps", "-o", "pid,ppid,stat,etimes,time,wchan:20,args", "-p", ",".join(map(str, node.processes()))))
+        "ps", "-o", "pid,ppid,stat,etimes,time,wchan:20,args", "-p", ",".join(str(split_pid(pid)[1]) for pid in node.processes())))
     return processes + "".join(attempt(command, lambda: output(*command.split())) for command in COMMANDS)
 
 

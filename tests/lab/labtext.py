@@ -68,15 +68,26 @@ def node_setup(folder: Path, shared: Path, build: Path, number: int) -> str:
     lines += [f"mount -n --bind {shlex.quote(str(source))} {target}" for target, source in binds.items()]
     lines += [volatile_mount(target, folder, build) for target in VOLATILE]
     lines.append("test ! -e /proc/sys/net/ipv6 || echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6")
-    lines.append(f"""ip -batch - <<'EOF'
+    return "\n".join((*lines, node_network(number)))
+
+
+def kernel_setup(folder: Path, number: int) -> str:
+    """The same for a node with a kernel of its own, which has its disk at /var/lib. labnas.py mounts /srv."""
+    place = shlex.quote(str(folder))
+    return f"set -e\nmount --bind {place}/etc /etc/corosync\nmount --bind {place}/log /var/log\n{node_network(number)}"
+
+
+def node_network(number: int) -> str:
+    """A shell script that gives a node its bridge and address."""
+    return f"""ip -batch - <<'EOF'
 link set lo up
 link add br0 type bridge
 link set br0 address 02:0d:00:00:01:{number:02x} type bridge stp_state 0 forward_delay 0 mcast_snooping 0
 link set uplink master br0 up
 addr add {address(number)}/24 dev br0
 link set br0 up
-EOF""")
-    return "\n".join(lines) + "\n"
+EOF
+"""
 
 
 def second_setup(number: int) -> str:

@@ -6,7 +6,6 @@ from __future__ import annotations
 import contextlib
 import os
 import re
-import socket
 import subprocess
 import threading
 import uuid
@@ -68,7 +67,7 @@ def create_filled(cluster: Cluster, name: str, mib: int) -> bytes:
 def spare_monitor(cluster: Cluster, name: str) -> Qmp:
     """The one that backups use."""
     [[pid]] = cluster.processes(name).values()
-    return Qmp(str(next(Path(f"/proc/{pid}/root/run/domus/guests").glob(f"{cluster.guest(name)['uuid']}*keep*"))), 60)
+    return Qmp(f"/run/domus/guests/{cluster.guest(name)['uuid']}.keep.qmp", 60, pid)
 
 
 class Writer(threading.Thread):
@@ -78,9 +77,8 @@ class Writer(threading.Thread):
         super().__init__(daemon=True)
         self.before, self.tag, self.acknowledged = before, uuid.uuid4().hex[:8], 0
         self.sectors = len(before) // SECTOR
-        domain = domus(guest.cluster.node(guest.cluster.guest(guest.name)["node"]), "guest", "show", guest.name)["domain"]
-        self.console = socket.socket(socket.AF_UNIX)
-        self.console.connect(f"/proc/{domain['pid']}/root{domain['serial']}")
+        node = guest.cluster.node(guest.cluster.guest(guest.name)["node"])
+        self.console = node.connect(domus(node, "guest", "show", guest.name)["domain"]["serial"])
         writes = " && ".join(f"echo {self.tag} $i | dd of=/dev/{device} seek=$((i * {STRIDE} % {self.sectors})) conv=sync,fsync status=none"
                              for device in devices.split())
         self.console.sendall(f"\n(i=1; while [ ! -e /{self.tag} ] && {writes}; do echo ack $i; i=$((i + 1)); done; echo over) &\n".encode())

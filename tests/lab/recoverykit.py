@@ -85,11 +85,11 @@ def lose_cluster(cluster: Cluster, keeps: tuple[str, ...]) -> None:
         node.crash()
     aside.mkdir()
     for name in keeps:
-        (lab.folder / "srv" / name).rename(aside / name)
+        shutil.move(lab.folder / "srv" / name, aside / name)
     lab.up(len(lab.nodes))
     for name in keeps:
         shutil.rmtree(lab.folder / "srv" / name, ignore_errors=True)
-        (aside / name).rename(lab.folder / "srv" / name)
+        shutil.move(aside / name, lab.folder / "srv" / name)
     aside.rmdir()
     cluster.form_empty()
 

@@ -6,13 +6,13 @@ from __future__ import annotations
 import json
 import lzma
 import re
-import socket
 import uuid
 from pathlib import Path
 
 from clusterkit import Cluster
 from guest import kernel
 from labkit import LabError, domus, guest_spec, wait_for
+from labproc import patient
 
 MODULES = kernel.MODULES + ("virtio_balloon", "virtio_console", "virtio_scsi", "ata_piix", "sd_mod", "sr_mod", "efivarfs")
 INIT = b"""#!/bin/busybox sh
@@ -68,9 +68,7 @@ class Shell:
         node = self.cluster.node(self.cluster.guest(self.name)["node"])
         domain = domus(node, "guest", "show", self.name)["domain"]
         mark, said = uuid.uuid4().hex[:8], ""
-        with socket.socket(socket.AF_UNIX) as console:
-            console.settimeout(deadline_s)
-            console.connect(f"/proc/{domain['pid']}/root{domain['serial']}")
+        with node.connect(domain["serial"], patient(deadline_s)) as console:
             console.sendall(f"\necho {mark}$((1+1)); ({script}) </dev/null 2>&1; echo {mark}$((1+2))\n".encode())
             while not (found := re.search(f"{mark}2(.*){mark}3", said, re.S)):
                 if not (more := console.recv(65536)):

@@ -3,7 +3,7 @@
 
 from __future__ import annotations
 
-import os
+import json
 import signal
 import subprocess
 from typing import Callable, Iterator
@@ -13,6 +13,7 @@ import pytest
 from backupkit import Kept, same
 from clusterkit import Cluster, refusal
 from labkit import Lab, domus, wait_for
+from labproc import send_signal
 
 
 @pytest.fixture
@@ -56,7 +57,7 @@ def test_sync_fails_during_the_copy(cluster: Cluster) -> None:
 
 
 def test_helpers_end(guest: Kept) -> None:
-    ends = (lambda writer: os.kill(writer, signal.SIGKILL), lambda _: os.kill(guest.keepers("domus-keep")[-1], signal.SIGKILL), lambda _: guest.backup("cancel"))
+    ends = (lambda writer: send_signal(writer, signal.SIGKILL), lambda _: send_signal(guest.keepers("domus-keep")[-1], signal.SIGKILL), lambda _: guest.backup("cancel"))
     for number, end in enumerate(ends):
         last = guest.outcome()["last"]
         guest.write(10 + number)
@@ -88,7 +89,7 @@ def test_qemu_ends(cluster: Cluster, guest: Kept) -> None:
     assert not guest.outcome()["failed"] and guest.compare() == [True, False]
     guest.write(2)
     guest.hanging()
-    os.kill(cluster.processes(guest.name)["n1"][0], signal.SIGKILL)
+    send_signal(cluster.processes(guest.name)["n1"][0], signal.SIGKILL)
     guest.outcome()
     wait_for(lambda: guest.do("show")["state"] == "running" and cluster.processes(guest.name), 30, "no restart")
     guest.again()
@@ -135,3 +136,12 @@ def test_firmware_and_a_new_cluster(cluster: Cluster, make_lab: Callable[..., La
     for volume in fresh.ask("backup", "restore", "firm", "--in", str(guest.place))["volumes"]:
         assert same(fresh.disk(volume["name"]).read_bytes(), cluster.disk(volume["name"]).read_bytes())
     assert fresh.ask("guest", "start", "firm")["uuid"] == guest.do("show")["uuid"]
+
+
+def test_slow_removal(guest: Kept) -> None:
+    """One file takes longer than a repository may otherwise stand still."""
+    [directory] = (guest.place / guest.name).iterdir()
+    request = {"action": "delete", "path": str(guest.place), "guest": guest.name, "backup": directory.name}
+    delay = ("strace", "-f", "-o", "/dev/null", "-e", "trace=unlinkat", "-e", "inject=unlinkat:delay_enter=35s:when=1")
+    guest.cluster.node("n1").exec("bash", "-c", 'exec "$@" 3< <(exec sleep 120 2>&-)', "bash", *delay, "domus-keep", "", stdin=json.dumps(request), timeout=120)
+    assert not directory.exists()

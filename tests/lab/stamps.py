@@ -9,14 +9,13 @@ from __future__ import annotations
 
 import contextlib
 import re
-import socket
 import struct
 import threading
 from pathlib import Path
 from typing import NamedTuple
 
 from labkit import Lab, LabError
-from labproc import arguments_of
+from labproc import arguments_of, connect_to, patient
 
 LOOK_S = 0.01
 SEARCH_EVERY = 25       # looks
@@ -78,10 +77,10 @@ class Record:
 class Console:
     """The serial port of one QEMU."""
 
-    def __init__(self, path: str, epoch: int, record: Record) -> None:
+    def __init__(self, pid: int, path: str, epoch: int, record: Record) -> None:
         self.record, self.rest = record, b""
-        self.socket = socket.socket(socket.AF_UNIX, socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
-        self.socket.connect(path)
+        self.socket = connect_to(pid, path, patient(LOOK_S * SEARCH_EVERY))
+        self.socket.setblocking(False)
         self.untold = struct.pack(">I", epoch)
 
     def read(self) -> bool:
@@ -113,7 +112,7 @@ class Reader(threading.Thread):
         found = re.search(r"guest=(\w+)@(\d+).*id=serial0,path=([^,]+)", " ".join(arguments_of(pid)))
         if found and pid not in self.consoles:
             with contextlib.suppress(OSError):
-                self.consoles[pid] = Console(f"/proc/{pid}/root{found[3]}", int(found[2]), self.records[found[1]])
+                self.consoles[pid] = Console(pid, found[3], int(found[2]), self.records[found[1]])
 
     def run(self) -> None:
         looks = 0

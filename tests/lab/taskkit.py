@@ -16,6 +16,7 @@ from typing import Iterator
 
 from clusterkit import Cluster, cmdline
 from labkit import Node, wait_for
+from labproc import parent, send_signal
 
 WAYS = ("ctrl-c", "cancel", "command", "task", "agent", "node")
 SYS_PIDFD_GETFD = 438
@@ -55,7 +56,7 @@ def begin(node: Node, *words: str, **streams: object) -> subprocess.Popen:
 def workers(node: Node) -> list[int]:
     """The processes of its tasks, without their children."""
     agent = node.daemon_pid("agent")
-    return [pid for pid in map(int, Path(f"/proc/{agent}/task/{agent}/children").read_text().split()) if "--task" in cmdline(pid)]
+    return [pid for pid in node.processes() if parent(pid) == agent and "--task" in cmdline(pid)]
 
 
 def disconnect(worker: int) -> None:
@@ -97,8 +98,7 @@ def strike(cluster: Cluster, node: Node, command: subprocess.Popen, way: str) ->
             cluster.others(node.name)[0].exec("domus", "task", "cancel", str(task["id"]), "--no-wait", check=False)
     elif way == "task":
         for pid in workers(node):
-            with suppress(ProcessLookupError):
-                os.kill(pid, signal.SIGKILL)
+            send_signal(pid, signal.SIGKILL)
     elif way == "agent":
         node.agent("kill")
         node.agent("start")

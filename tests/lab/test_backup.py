@@ -10,6 +10,7 @@ import signal
 from backupkit import Kept, same
 from clusterkit import Cluster, refusal
 from labkit import wait_for
+from labproc import send_signal
 
 
 def test_a_life_of_backups(cluster: Cluster) -> None:
@@ -41,7 +42,7 @@ def test_a_life_of_backups(cluster: Cluster) -> None:
     writer = guest.hanging("--full")
     guest("dd if=/dev/zero of=/dev/vda bs=64k count=1 seek=127 conv=fsync 2>/dev/null & true")
     guest.until("awk '{ print ($2 > 0) }' /sys/block/vda/inflight", "1")
-    os.kill(writer, signal.SIGCONT)
+    send_signal(writer, signal.SIGCONT)
     assert not guest.outcome()["failed"] and same(guest.stored(), before)
     assert guest.again() == [True, True] and not same(guest.stored(), before)
 
@@ -116,7 +117,7 @@ def test_a_stop_costs_only_the_changed_blocks(cluster: Cluster) -> None:
     writer = guest.hanging("--compress")
     guest("dd if=/dev/urandom of=/dev/vda bs=64k count=1 seek=127 conv=fsync 2>/dev/null & true")
     guest.until("awk '{ print ($2 > 0) }' /sys/block/vda/inflight", "1")
-    os.kill(writer, signal.SIGCONT)
+    send_signal(writer, signal.SIGCONT)
     assert not guest.outcome()["failed"] and same(guest.stored(), before) and stored_kib(guest) == 64
     guest.backup("restore", "--only", "disk0", "--as", "unpacked")
     assert same(cluster.disk("unpacked").read_bytes(), before)

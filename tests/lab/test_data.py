@@ -4,7 +4,6 @@
 from __future__ import annotations
 
 import json
-import os
 import signal
 import subprocess
 
@@ -12,6 +11,7 @@ from clusterkit import REFUSED, Cluster, refusal
 from datakit import EMPTY, Disks, bare_guest
 from datamachine import Tally, play
 from labkit import domus, wait_for
+from labproc import send_signal
 from recoverykit import say
 
 STEPS = 400
@@ -131,7 +131,7 @@ def test_a_local_guest_on_a_drained_node(cluster):
     assert f"{node}: maintenance" in refusal(lambda: cluster.ask("guest", "reboot", "bound", "--now")).text
     assert cluster.guest("bound")["state"] == "running"
 
-    os.kill(cluster.processes("bound")[node][0], signal.SIGKILL)
+    send_signal(cluster.processes("bound")[node][0], signal.SIGKILL)
     for verb in ("drain", "shutdown"):
         assert "warning: bound is not running: waits for a node" in say(cluster, "node", verb, node).stderr
     cluster.ask("node", "activate", node)

@@ -7,7 +7,6 @@ import json
 import os
 import shutil
 import signal
-import subprocess
 
 import pytest
 
@@ -15,6 +14,7 @@ from backupkit import same
 from clusterkit import REFUSED, refusal
 from datakit import bare_guest
 from labkit import wait_for
+from labproc import open_files
 from movekit import Writer, add_pool, await_rest, content, create_filled, directory, files, namesakes, spare_monitor
 from recoverykit import say
 from shellkit import Shell
@@ -63,7 +63,7 @@ def test_a_moved_disk_is_like_any_other(cluster):
     assert files(cluster, "web") == [directory(cluster, "fast") / "web.qcow2"]
     assert writer.writes_in(content(cluster, "web")) == writer.acknowledged
     [pid] = cluster.processes("web")["n1"]
-    assert "/web.raw" not in subprocess.run(["ls", "-l", f"/proc/{pid}/fd"], capture_output=True, text=True).stdout
+    assert "/web.raw" not in " ".join(open_files(pid))
 
     cluster.ask("backup", "create", "web", "--to", place)
     assert cluster.ask("volume", "resize", "fast/web", "+4M")["size"] == 12 << 20

@@ -18,6 +18,7 @@ from alertkit import Inbox
 from clusterkit import REFUSED, refusal
 from datakit import Disks, age_backups, bare_guest, end_chains
 from labkit import PYTHON, domus, wait_for
+from labproc import send_signal
 from recoverykit import create_repository, say
 
 
@@ -450,7 +451,7 @@ def test_a_hung_share_stalls_no_agent(cluster, nas):
     finally:
         for node, share in zip(cluster.lab.nodes, shares):
             node.exec("umount", "-n", "-c", "-l", "/srv/nas", check=False)
-            os.kill(share, signal.SIGKILL)
+            send_signal(share, signal.SIGKILL)
     wait_for(lambda: not cluster.ask("repository", "show", "nas")["missing_on"], 90, "the repository does not come back", 0.2)
     cluster.ask("backup", "create", "busy")
     cluster.ask("backup", "restore", "busy")
