@@ -90,10 +90,11 @@ struct domain_info {
 	uint32_t strides;			/* rises while what is left to send becomes less */
 	bool kvm;			/* hardware acceleration is in use */
 	/*
-	 * Of an IO_ERROR one: there was no space for what it wrote, the disk's server was away, or a copy of the disk failed. Others stand until a
-	 * person has looked
+	 * Of an IO_ERROR one: there was no space for what it wrote, the disk is a file or a server's, or a copy of the disk failed. Others stand until
+	 * a person has looked
 	 */
 	bool may_heal;
+	enum { DISK_FULL, DISK_FAILED, DISK_STALE } disk_error;	/* of that one. STALE: its file server does not know the open file */
 	/* Of each drive by its slot: 0, or what its image has nearly filled: the bytes of its device, or 1 where it is none. Until grown */
 	uint64_t fills[SPEC_DRIVES_MAX];
 	struct mirror_progress mirror;

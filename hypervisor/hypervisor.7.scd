@@ -94,7 +94,7 @@ refused (EINVAL), and so is a second step while one is in progress (EALREADY); n
 	runs there.
 
 *fills*
-	An image has nearly filled its block device, or the guest is paused for lack of space.
+	An image has nearly filled its block device, or the guest is paused for lack of space or by an error of a file.
 
 *ejected*
 	The guest may have ejected a device that it should have. The next *change* plugs it in again.

@@ -456,3 +456,6 @@ COMMAND(DISCOVERY_SET, discovery_set, "discovery-set", 9, "ok")
 COMMAND(REPORT_DISCOVERED, report_discovered, "report-discovered", 9, "node facts text")
 /* agents; size: the MiB that the guest has in use */
 COMMAND(REPORT_USED, report_used, "report-used", 9, "name epoch size")
+
+/* executors; size: an enum pool_trouble */
+COMMAND(POOL_TROUBLE, pool_trouble, "pool-trouble", 10, "name node size")

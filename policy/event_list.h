@@ -335,7 +335,7 @@ EVENT(GUEST_READY, "guest.ready", INFO, "reports that it is ready")
 EVENT(GUEST_NOT_READY, "guest.not-ready", WARNING, "no longer reports that it is ready")
 EVENT(GUEST_HUNG, "guest.hung", ERROR, "seems to hang, and is left running: {error}", "error")
 EVENT(GUEST_LOCKS_DROPPED, "guest.locks-dropped", WARNING,
-      "runs without image locks, since a frozen process may hold them")
+      "runs without image locks, since its lost process may still hold them")
 EVENT(GUEST_LOCKS_TAKEN, "guest.locks-taken", INFO, "holds its image locks again")
 EVENT(GUEST_PAUSING, "guest.pausing", INFO, "is being paused")
 EVENT(GUEST_PAUSED, "guest.paused", INFO, "on request")
@@ -518,6 +518,26 @@ EVENT(POOL_FOREIGN_VOLUME_GROUP, "pool.foreign-volume-group", WARNING,
 EVENT(POOL_PROBLEM, "pool.problem", WARNING, "on {node}: {problem}", "@node", "problem")
 EVENT(POOL_PROBLEM_SOLVED, "pool.problem-solved", INFO, "on {node}: no longer: {problem}", "@node",
       "problem")
+EVENT(POOL_UNRESPONSIVE, "pool.unresponsive", ERROR,
+      "does not answer on {node}, so guests wait for their disks; check its server and the network",
+      "@node")
+EVENT(POOL_READ_ONLY, "pool.read-only", ERROR,
+      "is read-only on {node}, so guests pause when they write; check its disks, and the export "
+      "option rw",
+      "@node")
+EVENT(POOL_DENIED, "pool.denied", ERROR,
+      "refuses root on {node}; export it to that node with rw and no_root_squash", "@node")
+EVENT(POOL_STALE, "pool.stale", ERROR,
+      "has stale file handles on {node}, so guests pause; export the share again", "@node")
+EVENT(POOL_EXPOSED, "pool.exposed", ERROR,
+      "lets other accounts into its directory on {node}; turn off the share's access lists and "
+      "all_squash",
+      "@node")
+EVENT(POOL_FAILING, "pool.failing", ERROR,
+      "returns errors on {node}; see `journalctl -u domus-agentd` there", "@node")
+EVENT(POOL_RECOVERED, "pool.recovered", INFO, "works again on {node}", "@node")
+EVENT(POOL_REMOUNTED, "pool.remounted", WARNING,
+      "its share had stale file handles on {node}, and was mounted again", "@node")
 EVENT(POOL_FILLING, "pool.filling", WARNING,
       "pool is more than {percent} % full: {free_mib} MiB are free", "#percent", "#free_mib")
 EVENT(POOL_FULL, "pool.full", ERROR, "pool is full: {free_mib} MiB are free", "#free_mib")

@@ -254,6 +254,7 @@ struct guest {
 	VEC(struct move_miss) misses;	/* by node; since level 5 */
 	uint32_t last_node;		/* where its last process ended: it may come back there (node_capacity.h); 0: not known, or it has grown; since level 5 */
 	uint32_t frozen_on;		/* the node that lost it by expiry (guard_left_frozen); since level 7 */
+	bool stale_locks;		/* a file server may keep the image locks of a process that is proven dead; since level 10 */
 	uint64_t unlocked;		/* epoch of a process that runs without image locks (guard_lacks_locks); since level 9 */
 	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */
 	struct downtime downtime;
@@ -451,12 +452,21 @@ struct pool_lock {
 	struct owner next;		/* who has it after that; its epoch is 0. Who else wants it asks when this place is free */
 };
 
+/* What keeps a node's guests from a directory that it has found. */
+enum pool_trouble {
+	POOL_SOUND, POOL_SILENT, POOL_READ_ONLY, POOL_DENIED, POOL_STALE, POOL_EXPOSED, POOL_FAILING,
+	POOL_TROUBLE_MAX,
+	POOL_TROUBLE_INVALID = -1
+};
+TABLE_DECLARE(pool_trouble, enum pool_trouble);
+
 /* What one node finds under a pool's path (sites.h). */
 struct pool_sight {
 	uint32_t node;
 	uint32_t site;			/* 0: the pool is not there */
 	bool lost;			/* of @site 0: the node has found the pool before; since level 9 */
 	bool was_shared;		/* another node has found @site too, and finds it no more; since level 9 */
+	enum pool_trouble trouble;	/* since level 10 */
 };
 
 struct pool {

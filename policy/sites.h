@@ -8,6 +8,9 @@
 #define DOMUS_POLICY_SITES_H
 
 #include "policy/model.h"
+#include "policy/notice.h"
+
+#define SITES_TROUBLE_LEVEL 10
 
 /* What @node has found; NULL: it has not looked. */
 const struct pool_sight *sites_sight(const struct pool *p, uint32_t node);
@@ -19,6 +22,8 @@ bool sites_differ(const struct model *m, const struct pool *p);
 bool sites_lacks(const struct pool *p, uint32_t node);
 /* Whether @node had the pool, and now finds nothing there or a bare mount point. */
 bool sites_lost(const struct pool *p, uint32_t node);
+/* The event, and the alarm, of @trouble on the nodes that @nodes names. */
+struct notice sites_trouble_notice(enum pool_trouble trouble, const char *nodes);
 
 bool sites_reach(const struct model *m, const struct volume *v, uint32_t node);
 /* Whether @v would be out of the cluster's reach without @node. */

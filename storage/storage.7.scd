@@ -164,7 +164,8 @@ A _.domus-pool_ that is hidden under a mount makes the bare mount point look lik
 
 # DIRECTORY POOLS (dir)
 
-The directory may be local, or on a file system that all nodes mount at the same path (NFS, a cluster file system). It must exist; the node on which you run *pool create* checks that first.
+The directory may be local, or on a file system that all nodes mount at the same path (NFS, a cluster file system). It must exist.
+The node on which you run *pool create* first tries what volumes need there: a durable write, a hard link, a lock, and modes that keep other accounts out. A refusal names the export or mount option.
 Guests can be migrated or recovered only on nodes that share the directory.
 
 The volume _NAME_ is the plain file _NAME.raw_ or _NAME.qcow2_ in the directory, according to its format. A file with the other extension is not the volume, and *pool check* reports it.
@@ -172,16 +173,6 @@ If such a file prevented the creation of a volume, deleting that volume leaves t
 
 Volume names consist of letters, digits, dots, underscores and dashes, and begin with a letter or digit. Other files in the
 directory are neither listed nor changed. Symbolic links are never followed.
-
-QEMU locks the files that it has open. An NFSv4 server keeps a lost node's locks until that node's lease expires, by default after 90 seconds. A guest that
-is started elsewhere waits for that, as *domus why* shows. Locking is never disabled: it is the last defence if an operator confirms a running node as off. To shorten the wait,
-set a shorter lease in the server's _/etc/nfs.conf_, and restart the server:
-
-```
-[nfsd]
-lease-time=15
-grace-time=15
-```
 
 qcow2 snapshots are internal. Each snapshot of a raw volume is a file _NAME@SNAPSHOT.raw_. It is a reflink on
 file systems that support that (XFS, Btrfs), and a full copy on others. A snapshot of a running guest is always a full copy, and takes the whole size of the
@@ -191,6 +182,32 @@ A new volume is written under a hidden name, and gets its own name only when it 
 If the node dies meanwhile, a file _.NAME.ID.domus-new_ may remain, with 16 characters for ID. That file is not a volume; after a day, the next volume creation in this directory removes it.
 
 Deleting a volume removes its file, if no guest refers to it. A missing directory is an error, and does not count as a deleted volume.
+
+## NFS
+
+NFS 3, 4.1 and 4.2 work; only 4.2 passes a guest's trims on. Export the share with *rw*, *no\_root\_squash* and *sync*, and mount it *hard*.
+
+An NFS 4.2 server checks a file's mode at each trim, and each QEMU runs under an account of its own. So Domus gives the pool's directory to root with mode 0700, and then its volumes the mode 0666. It closes the directory again if somebody opens it. A volume with a second hard link keeps its mode.
+
+Each node tries the directory every 30 s. *domus status* and the events name what is wrong, and on which nodes:
+
+[[ *The server*
+:< *Guests*
+|  reboots, or does not answer
+:< wait in their reads and writes, and go on when it is back
+|  is full
+:< pause at a write that needs space, and go on when 16 MiB are free
+|  is read-only, refuses root, or has stopped exporting the share
+:< pause at their next error, and go on when their files take writes again
+|  exports the share with other file handles
+:< are restarted, since no open file survives that. Each node first mounts the share again, with the same options
+
+## Locks
+
+QEMU locks the files that it has open. A file server keeps a lost node's locks: NFS 4 until that node's lease expires, by default after 90 s, and NFS 3 until the node is back.
+
+After a fence device's proof, the node's reboot or its guard's expiry, a guest that meets such locks starts without its own, and takes them once they are free. *domus guest show* and *domus check* report that meanwhile.
+After *domus node confirm-off* the guest waits for the locks, as *domus why* shows: they are the last defence if that node still runs.
 
 # LVM POOLS (lvm)
 

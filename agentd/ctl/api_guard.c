@@ -169,8 +169,9 @@ static void check_locks(const struct model *m, findings *ret)
 	static const struct advice advice = {
 		SEVERITY_WARNING,
 		"nothing keeps qemu-img or a second QEMU from writing to its disks",
-		"reconnect or power off the host that has its frozen process; the guest then takes "
-		"its locks by itself"
+		"the guest takes them by itself when its lost host is back, or when the file "
+		"server "
+		"has dropped that host's locks"
 	};
 	struct map_iter it = { 0 };
 	const struct guest *g;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * What `domus status` and `domus check` say of pools that not all nodes share. */
+ * What `domus status` and `domus check` say of pools that not all nodes share, or can use. */
 #include "api_priv.h"
 #include "check_priv.h"
 
@@ -19,6 +19,24 @@ static bool list_nodes(const struct model *m, const struct pool *p,
 	return out->len != 0;
 }
 
+static void trouble_alarm(const struct model *m, const struct pool *p, enum pool_trouble trouble,
+			  struct jsonw *j)
+{
+	_cleanup_(buf_free) struct buf nodes = { 0 };
+	struct map_iter it = { 0 };
+	const struct node *n;
+
+	while ((n = map_next(m->nodes, &it)))
+		if (node_online(n) && sites_sight(p, n->id) &&
+		    sites_sight(p, n->id)->trouble == trouble)
+			buf_printf(&nodes, "%s%s", nodes.len ? ", " : "", n->name);
+	if (nodes.len)
+		jsonw_str(
+			j,
+			SAY("pool ", p->name, " ",
+			    notice_sentence(sites_trouble_notice(trouble, buf_cstr(&nodes))).text));
+}
+
 void api_sites_alarms(const struct model *m, struct jsonw *j)
 {
 	struct map_iter it = { 0 };
@@ -27,6 +45,9 @@ void api_sites_alarms(const struct model *m, struct jsonw *j)
 	while ((p = map_next(m->pools, &it))) {
 		_cleanup_(buf_free) struct buf nodes = { 0 };
 
+		for (enum pool_trouble trouble = POOL_SOUND + 1; trouble < POOL_TROUBLE_MAX;
+		     trouble++)
+			trouble_alarm(m, p, trouble, j);
 		if (list_nodes(m, p, sites_lost, &nodes))
 			jsonw_str(j, SAY("pool ", p->name, " is missing on ", buf_cstr(&nodes),
 					 ", so its guests cannot start there; see `domus check`"));

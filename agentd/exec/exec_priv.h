@@ -25,6 +25,8 @@ struct local {
 	struct mono down_until, down_press;	/* node_down.c: how long it may take to power off, when it is asked again; 0: it was not asked */
 	char trouble[ERR_TEXT_MAX];	/* why it stands, while its disk has stopped it */
 	struct mono room_next;		/* before that no more room is asked for; 0: at once */
+	unsigned stale_tries;		/* how often in a row it was continued, and met a stale file handle again */
+	struct mono continued;		/* when it was last continued after an error of its disk */
 	bool room_failed;		/* the last time there was none */
 	/* of a migration's target: whether its disks are seen as the source has left them */
 	enum { FOLLOWS_NOT, FOLLOWS_SOON, FOLLOWS } follows;
@@ -45,6 +47,7 @@ struct job {
 	bool dropped;			/* no longer in the model; freed when not busy. Until then other jobs of its guest wait */
 	bool created;			/* the process was asked for by this job */
 	struct mono locked;		/* when it was last told that another process has a disk; 0: none had */
+	bool unlocked;			/* of a start: it has met the locks of a dead process, and goes without */
 	bool asked;			/* its one attempt was begun (a stop: the guest was asked; of the source's resume: the cancel) */
 	bool tried;			/* of the source's resume: the resume itself was begun; of a fence: Pacemaker has shot once */
 	bool powered_off;		/* of a stop: the guest has done it */
@@ -261,6 +264,7 @@ struct local *local_of(const struct exec *x, const struct domain *d);
 struct local *local_add(struct exec *x, const char *guest, struct domain *d, uint64_t epoch);
 enum domain_state local_state(const struct exec *x, const struct local *l);
 bool local_is_owner(const struct exec *x, const struct guest *g, uint64_t epoch);	/* this node, by the grant of that epoch */
+void local_crash(struct exec *x, struct local *l, const char *why);	/* ends it, and reports that as a crash */
 void local_end(struct exec *x, struct local *l);		/* kills it unless that is under way */
 bool local_is_frozen(const struct exec *x, const char *guest);
 void local_reconcile(struct exec *x);				/* ends what must not run, reports what differs */

@@ -209,6 +209,11 @@ static void finish(struct exec *x, struct local *l, enum end_cause cause, const 
 	installer_end(x, l);
 }
 
+void local_crash(struct exec *x, struct local *l, const char *why)
+{
+	finish(x, l, END_CRASH, why);
+}
+
 /* How the guest ended itself; END_CAUSE_INVALID: it did not. */
 static enum end_cause cause_of(const struct exec *x, const struct local *l)
 {

@@ -199,19 +199,27 @@ static void tell_locked(struct job *j, const char *why)
 	x->conf.events->report(x->conf.ctx, &c);
 }
 
-/* The lock may be that of a lost node, which the folder's server keeps for a while: so the guest waits, and what was made for it is made anew. */
+/*
+ * The lock may be that of a lost node, which the folder's server keeps for a while. The guest waits for it, unless that node is proven dead.
+ * What was made for it is made anew.
+ */
 static void started(void *job, const struct err *err)
 {
 	struct job *j = job;
+	const struct guest *g = model_guest(j->x->conf.model, j->op.guest);
+	bool passes = g && g->stale_locks && !j->unlocked;
 
 	if (err->code != -EBUSY || j->dropped) {
 		job_called(job, err);
 		return;
 	}
-	tell_locked(j, err->text);
+	if (passes)
+		j->unlocked = true;
+	else
+		tell_locked(j, err->text);
 	j->created = false;
 	job_forget_paths(j);
-	job_wait_for(j, LOCKED_US);
+	job_wait_for(j, passes ? 1 : LOCKED_US);
 }
 
 static void create(struct job *j, enum access_mode mode, bool incoming)
@@ -230,6 +238,8 @@ static void create(struct job *j, enum access_mode mode, bool incoming)
 	describe_pci(x->conf.model, g, &machine.args);
 	machine.args.epoch = j->op.epoch;
 	machine.args.restores = g->loading;
+	/* An incoming process takes its locks only when it is too late to start another. */
+	machine.args.unlocked |= g->stale_locks && (j->unlocked || incoming || g->loading);
 	machine.args.listen_hosts = &hosts;
 	if (incoming && !move_way(x, g, &machine.args.way)) {
 		job_wait_for(j, KEY_US);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * A guest that was started beside a frozen process of its own has no image locks. Only a try shows
- * whether they are free: that host may have been reset, and its locks have timed out on the server. */
+ * A guest that was started beside a frozen process of its own, or beside the locks of a dead one, has
+ * no image locks. Only a try shows whether they are free: they time out on the file server. */
 #include "relock.h"
 
 #include "exec_priv.h"
@@ -11,7 +11,7 @@
 
 /* A try drains the guest's disks for a moment. */
 #define SOON_US (1 * US_PER_S)  /* the frozen process's node is back, and is ending it */
-#define RARE_US (30 * US_PER_S) /* it is still missing */
+#define RARE_US (30 * US_PER_S) /* it is still missing, or dead */
 
 static void try_locks(struct exec *x, const struct guest *g, struct local *l)
 {
@@ -23,7 +23,8 @@ static void try_locks(struct exec *x, const struct guest *g, struct local *l)
 	spec_complete(spec);
 	machine_keep_reserved(x, spec);
 	x->conf.driver.ops->relock(x->conf.driver.drv, l->domain, spec,
-				   guard_left_frozen(x->conf.model, g) ? RARE_US : SOON_US);
+				   guard_left_frozen(x->conf.model, g) || g->stale_locks ? RARE_US
+											 : SOON_US);
 }
 
 static void report_locks(struct exec *x, const struct local *l, bool held)
@@ -39,7 +40,8 @@ static void follow(struct exec *x, const struct guest *g, struct local *l)
 	struct domain_info info;
 
 	x->conf.driver.ops->info(x->conf.driver.drv, l->domain, &info);
-	if (info.unlocked != guard_lacks_locks(g))
+	if (info.unlocked != guard_lacks_locks(g) ||
+	    (g->stale_locks && !info.unlocked && g->state != GUEST_IO_ERROR))
 		report_locks(x, l, !info.unlocked);
 	if (info.unlocked)
 		try_locks(x, g, l);
@@ -55,7 +57,7 @@ void relock_follow(struct exec *x)
 	while ((l = map_next(x->locals, &it))) {
 		const struct guest *g = model_guest(x->conf.model, l->guest);
 
-		if (g && g->frozen_on && !g->operation && local_is_owner(x, g, l->epoch))
+		if (g && !g->operation && local_is_owner(x, g, l->epoch))
 			follow(x, g, l);
 	}
 }

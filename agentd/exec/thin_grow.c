@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0
- * Images that take space as their guests write: they get more before it is all used, and a guest that stands for want of it
- * goes on when there is some again.
+ * Images that take space as their guests write: they get more before it is all used, and a guest that stands for want of it,
+ * or since its share has failed, goes on when its disks take writes again.
  *
  * Nobody has to decide anything: as a process waits for its disk, so does the guest. */
 #include "exec_priv.h"
@@ -11,6 +11,7 @@
 #define AGAIN_US (200 * US_PER_MS)	/* a guest that says at once that it needs more */
 #define FULL_US	 (5 * US_PER_S)		/* a pool that had nothing to give */
 #define TRY_US	 (30 * US_PER_S)	/* one that does not say: each try is told by the guest's state */
+#define STALE_TRIES 2
 
 /* Room is being made for one guest, disk by disk. */
 struct growth {
@@ -54,11 +55,29 @@ static void gone_on(void *ctx, const struct err *err)
 	x->conf.events->moved(x->conf.ctx);
 }
 
+/* True when the files can be opened anew, and the process's own handles stay stale all the same. QEMU cannot drop a file that takes no flush. */
+static bool stays_stale(const struct exec *x, struct local *l, const struct domain_info *info)
+{
+	struct mono now = env_now(&x->conf.env);
+	bool again = l->continued.us && mono_diff_us(now, l->continued) < 3 * FULL_US;
+
+	l->stale_tries = again && info->disk_error == DISK_STALE ? l->stale_tries + 1 : 0;
+	l->continued = now;
+	return l->stale_tries >= STALE_TRIES;
+}
+
 static void there_is_room(struct exec *x, struct local *l)
 {
 	struct domain_info info;
 
 	driver(x)->info(x->conf.driver.drv, l->domain, &info);
+	if (info.state == DOMAIN_IO_ERROR && info.may_heal && info.disk_error != DISK_FULL && may_go_on(x, l)) {
+		l->room_next = mono_add(env_now(&x->conf.env), info.disk_error == DISK_STALE ? FULL_US : TRY_US);
+		if (stays_stale(x, l, &info)) {
+			local_crash(x, l, "the file server no longer knows its open disks");
+			return;
+		}
+	}
 	/* It may be busy with something else: then it still waits for its disk, and is looked at again. */
 	if (info.state == DOMAIN_IO_ERROR && info.may_heal &&
 	    (!may_go_on(x, l) || driver(x)->cont(x->conf.driver.drv, l->domain, gone_on, x, NULL) < 0)) {

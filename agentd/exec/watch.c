@@ -2,6 +2,7 @@
  * What is amiss with the pools on this node becomes an event when it begins and when it is over: a volume that somebody has activated by hand, a
  * disk that has lost a path. */
 #include "exec_priv.h"
+#include "trouble.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -49,6 +50,7 @@ static void watched(void *ctx, const struct err *err, const struct storage_findi
 	struct watching *w = ctx;
 
 	w->busy = false;
+	trouble_report(w->x, w->pool, err);
 	/* A new cluster refuses this report until it has its first level. */
 	if (err->code || w->x->conf.model->level < 4)
 		return;

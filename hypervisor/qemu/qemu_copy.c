@@ -194,7 +194,7 @@ void qemu_snapshot_stop(void *drv, struct domain *d)
 
 void qemu_copies_ended(struct domain *d)
 {
-	if (!d->copies.result.code || d->info.state != DOMAIN_IO_ERROR)
+	if (d->info.state != DOMAIN_IO_ERROR)
 		return;
 	for (unsigned i = 0; i < SPEC_DRIVES_MAX; i++)
 		if (d->copies.disks >> i & 1 && !d->info.fills[i])

@@ -137,6 +137,8 @@ static void status_known(void *ctx, const struct err *err, const struct json_t *
 
 		if (disk < 0 || !qemu_room_may_heal(jsonr_str(block, "io-status"), qemu_real_path(d, file, path)))
 			continue;
+		if (d->copies.disks >> disk & 1 && strcmp(jsonr_str(block, "io-status"), "nospace") != 0)
+			continue; /* it may be the copy's error: see qemu_copies_ended */
 		d->info.fills[disk] = d->device_size[disk] ? d->device_size[disk] : 1;
 		d->info.may_heal = true;
 	}

@@ -128,10 +128,16 @@ static void on_watchdog(struct domain *d, const struct json_t *data)
 
 static void on_io_error(struct domain *d, const struct json_t *data)
 {
-	if (strcmp(jsonr_str(data, "action"), "stop") == 0)
+	const char *reason =
+		jsonr_str(data, "reason"); /* QEMU has no code for it, only strerror's text */
+
+	if (strcmp(jsonr_str(data, "action"), "stop") == 0) {
 		snprintf(d->cause, sizeof(d->cause), "disk %.40s: %s failed: %.100s",
-			 jsonr_str(data, "node-name"), jsonr_str(data, "operation"),
-			 jsonr_str(data, "reason"));
+			 jsonr_str(data, "node-name"), jsonr_str(data, "operation"), reason);
+		d->info.disk_error = json_is_true(json_object_get(data, "nospace")) ? DISK_FULL
+				     : strcmp(reason, strerror(ESTALE)) == 0        ? DISK_STALE
+										    : DISK_FAILED;
+	}
 	ask_status(d, data);
 }
 

@@ -137,6 +137,7 @@ int apply_report_locks(struct model *m, const struct command *c, struct err *ret
 		return -ENOENT;
 	if (!g->owner.node || g->owner.epoch != c->epoch)
 		return err_set(ret_err, -ESTALE, "guest %s: that process is gone", g->name);
+	g->stale_locks &= !c->ok || g->state == GUEST_IO_ERROR;
 	if (guard_lacks_locks(g) != c->ok)
 		return 0;
 	g->unlocked = c->ok ? 0 : c->epoch;

@@ -275,6 +275,8 @@ int apply_report_state(struct model *m, const struct command *c, struct err *ret
 			       guest_state_text(c->state));
 	if (c->state == now)
 		return 0;
+	/* A file server that refuses its writes may refuse to take its locks back too. */
+	g->stale_locks |= c->state == GUEST_IO_ERROR && m->level >= 10;
 	return guest_happens(
 		m, g, events[c->state].happens,
 		NOTICE_OF(events[c->state].kind, model_node_name(m, g->owner.node), c->text),

@@ -128,6 +128,7 @@ int apply_pool_seen(struct model *m, const struct command *c, struct err *ret_er
 	const struct pool_sight *before;
 	struct map_iter it = { 0 };
 	const struct guest *g;
+	enum pool_trouble trouble;
 	bool lost;
 
 	if (!p || !n || c->size > UINT32_MAX)
@@ -135,12 +136,13 @@ int apply_pool_seen(struct model *m, const struct command *c, struct err *ret_er
 	before = sites_sight(p, n->id);
 	if (before && before->site == site)
 		return 0;
+	trouble = before ? before->trouble : POOL_SOUND;
 	lost = before && !site && m->level >= 9;
 	if (before && before->site && m->level >= 9)
 		note_shared(p, before->site);
 	drop_outdated(m, p, n->id, site);
 	note_sight(m, p, n, site, !before);
-	vec_push(&p->sights, (struct pool_sight){ n->id, site, lost, false });
+	vec_push(&p->sights, (struct pool_sight){ n->id, site, lost, false, trouble });
 	while ((g = map_next(m->guests, &it)))
 		if (g->owner.node == n->id &&
 		    (g->state == GUEST_RUNNING || g->state == GUEST_PAUSED))

@@ -137,15 +137,31 @@ static void forget_operations(struct model *m, const struct node *n)
 		unless_there(m, &victim->fence_operation, &victim->revision);
 }
 
+/*
+ * A file server keeps a dead host's locks. After a person's word they must go on protecting the guest,
+ * and so must those that a start was still waiting for: they are another node's.
+ */
+static void note_stale_locks(const struct model *m, struct guest *g, enum proof_kind kind)
+{
+	const struct operation *op = model_operation(m, g->operation);
+
+	if (kind == PROOF_CONFIRMED)
+		g->stale_locks = false;
+	else if (m->level >= 10 && kind != PROOF_EXPIRED && !(op && op->kind == OP_START))
+		g->stale_locks = true;
+}
+
 static void release_guests(struct model *m, const struct node *n, struct notice why)
 {
 	struct map_iter it = { 0 };
 	struct guest *g;
 
 	while ((g = map_next(m->guests, &it)))
-		if (node_owns(n, g))
+		if (node_owns(n, g)) {
+			note_stale_locks(m, g, n->proof.kind);
 			guest_process_gone(m, g,
 					   notice_because(NOTICE(GUEST_RELEASED, n->name), why));
+		}
 }
 
 static void forget_fencing(struct model *m, struct node *n)

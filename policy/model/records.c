@@ -301,6 +301,7 @@ static const struct field guest_rows[] = {
 	LIST(54, guest, snapshots, MODEL_SNAPSHOTS_MAX, guest_snapshot_record, .since = 9),
 	ROW(156, STRING, guest, spec, .max = COMMAND_SPEC_MAX, ALWAYS),
 	ROW(180, U32, guest, spec_level, .since = 6),
+	ROW(213, BOOL, guest, stale_locks, .since = 10),
 	ENUM(14, guest, state, GUEST_STATE_MAX, guest_state_text, ALWAYS),
 	ROW(13, BOOL, guest, stop_now, ALWAYS),
 	ROW(9, U32, guest, stop_timeout_s, ALWAYS),

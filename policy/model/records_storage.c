@@ -8,6 +8,7 @@ static const struct field sight_rows[] = {
 	ROW(3, BOOL, pool_sight, lost, .since = 9),
 	ROW(1, U32, pool_sight, node, ALWAYS),
 	ROW(2, U32, pool_sight, site, ALWAYS),
+	ENUM(5, pool_sight, trouble, POOL_TROUBLE_MAX, pool_trouble_text, .since = 10),
 	ROW(4, BOOL, pool_sight, was_shared, .since = 9),
 };
 static const struct record_type sight_record = RECORD(pool_sight, sight_rows);

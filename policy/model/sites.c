@@ -4,6 +4,25 @@
 
 #include "policy/copies.h"
 
+static const char *const pool_trouble_names[POOL_TROUBLE_MAX] = {
+	[POOL_SOUND] = "none",      [POOL_SILENT] = "silent", [POOL_READ_ONLY] = "read-only",
+	[POOL_DENIED] = "denied",   [POOL_STALE] = "stale",   [POOL_EXPOSED] = "exposed",
+	[POOL_FAILING] = "failing",
+};
+TABLE_DEFINE(pool_trouble, enum pool_trouble, POOL_TROUBLE_MAX)
+
+struct notice sites_trouble_notice(enum pool_trouble trouble, const char *nodes)
+{
+	static const enum event_kind kinds[POOL_TROUBLE_MAX] = {
+		[POOL_SOUND] = EVENT_POOL_RECOVERED,     [POOL_SILENT] = EVENT_POOL_UNRESPONSIVE,
+		[POOL_READ_ONLY] = EVENT_POOL_READ_ONLY, [POOL_DENIED] = EVENT_POOL_DENIED,
+		[POOL_STALE] = EVENT_POOL_STALE,         [POOL_EXPOSED] = EVENT_POOL_EXPOSED,
+		[POOL_FAILING] = EVENT_POOL_FAILING,
+	};
+
+	return NOTICE_OF(kinds[trouble], nodes);
+}
+
 const struct pool_sight *sites_sight(const struct pool *p, uint32_t node)
 {
 	const struct pool_sight *s;

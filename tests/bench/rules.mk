@@ -94,6 +94,12 @@ bench-speed:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@set -e; for part in tests/bench/speed_*.py; do BUILD=$(abspath $(B)) $(PYTHON) $$part; done
 
+# On real shares; it takes hours, so not a part of make bench. PARTS="failover selftest" takes a quarter of an hour.
+.PHONY: bench-nas
+bench-nas:
+	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
+	@BUILD=$(abspath $(B)) RUNS=$(RUNS) STEPS=$(STEPS) $(PYTHON) tests/bench/bench_nas.py $(filter failover selftest data,$(PARTS))
+
 # More than an hour, so not a part of make bench. ARGS="--only times" takes five minutes.
 .PHONY: bench-guard
 bench-guard:

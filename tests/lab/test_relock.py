@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A guest that is recovered beside its own frozen process has no image locks, says so, and takes them later."""
+"""A guest that is recovered beside its own frozen process, or a dead host's locks, has no image locks, says so, and takes them later."""
 
 from __future__ import annotations
 
@@ -9,7 +9,9 @@ from pathlib import Path
 
 import pytest
 
+from clusterkit import Cluster
 from conftest import numbers
+from datakit import bare_guest
 from guardkit import guarded
 from labkit import Lab, wait_for
 from shellkit import Shell
@@ -34,6 +36,26 @@ def is_locked(image):
 def open_files(cluster, guest):
     (pid,) = cluster.node(guest.do("show")["node"]).guests()
     return {Path(os.readlink(fd)).name for fd in Path(f"/proc/{pid}/fd").iterdir()}
+
+
+def test_a_start_passes_the_locks_of_a_host_that_is_proven_off(make_lab):
+    """qemu-io keeps the lock, as an NFS server does for a host that is dead."""
+    cluster = Cluster(make_lab(3))
+    cluster.form()
+    cluster.ask("volume", "create", "web", "1M")
+    cluster.ask("guest", "create", "-", "--on", "n1", stdin=bare_guest("web", "web"))
+    n1, image = cluster.node("n1"), cluster.disk("web")
+    n1.fault("fail")
+    n1.crash()
+    with subprocess.Popen(["qemu-io", "-f", "raw", image], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
+        holder.stdout.read(len("qemu-io> "))
+        n1.fault("none")
+        wait_for(lambda: cluster.guest("web").get("image_locks") is False, 60, "the guest does not start without its locks", 0.1)
+        cluster.ask("guest", "migrate", "web")
+        wait_for(lambda: cluster.guest("web").get("image_locks") is False, 60, "the guest claims locks that it cannot have", 0.1)
+    cluster.node(cluster.guest("web")["node"]).agent("restart")     # it tries at once
+    wait_for(lambda: "image_locks" not in cluster.guest("web"), 60, "the guest does not take its locks", 0.1)
+    assert is_locked(image)
 
 
 def test_the_locks_come_back_and_the_disks_work_as_before(cluster):

@@ -200,7 +200,7 @@ static void test_levels_of_commands(void **state)
 	(void)state;
 	for (int kind = 0; kind < COMMAND_KIND_MAX; kind++)
 		assert_int_equal(command_level(&(struct command){ .kind = (enum command_kind)kind }),
-				 kind < CMD_CHECKPOINT || kind == CMD_LEVEL ? 0 : kind < CMD_FENCE_TRIED ? 4 : kind <= CMD_RESOURCE_MIGRATE ? 5 : kind < CMD_GUARD_SET ? 6 : kind < CMD_UPDATE_BEGIN ? 7 : kind < CMD_TIMING_SET ? 8 : 9);
+				 kind < CMD_CHECKPOINT || kind == CMD_LEVEL ? 0 : kind < CMD_FENCE_TRIED ? 4 : kind <= CMD_RESOURCE_MIGRATE ? 5 : kind < CMD_GUARD_SET ? 6 : kind < CMD_UPDATE_BEGIN ? 7 : kind < CMD_TIMING_SET ? 8 : kind < CMD_POOL_TROUBLE ? 9 : 10);
 	assert_int_equal(command_level(&(struct command){ .kind = COMMAND_KIND_INVALID }), 0);
 	assert_int_equal(command_level(&(struct command){ .kind = CMD_NODE_DRAIN, .as_of = 1 }), 4);
 }

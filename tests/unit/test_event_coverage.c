@@ -27,6 +27,8 @@ static const char *const bookkeeping[COMMAND_KIND_MAX] = {
 	[CMD_GUEST_WAITS] = "the same reason again only renews a start's deadline",
 	[CMD_NODE_DOUBT] = "starts a rule's timer",
 	[CMD_UNEVEN] = "starts a rule's timer",
+	[CMD_REPORT_LOCKS] = "a process that had its locks from the start",
+	[CMD_REPORT_BROKEN] = "may only wait for the source's report, which is the news",
 	[CMD_POOL_LOCK] = "a lock",
 	[CMD_POOL_UNLOCK] = "a lock",
 	[CMD_GUARD_TERMS] = "the length of a lease",
@@ -80,6 +82,7 @@ static const char *const rare[COMMAND_KIND_MAX] = {
 	[CMD_JOB_PAUSE] = "test_jobs",
 	[CMD_JOB_RUN] = "test_jobs",
 	[CMD_JOB_DUE] = "test_jobs",
+	[CMD_POOL_TROUBLE] = "test_sites",
 };
 
 struct tally {

@@ -219,9 +219,33 @@ static void test_lost_share_is_no_own_disk(void **state)
 	arena_free(a);
 }
 
+/* A node's trouble outlasts its next look for the directory, and is told once. */
+static void test_trouble(void **state)
+{
+	struct command c = { .kind = CMD_POOL_TROUBLE, .name = "p", .node = 2, .size = POOL_STALE };
+	struct arena *a = begin((const uint32_t[]){ 7, 7, 7 });
+	uint64_t events;
+
+	(void)state;
+	a->m->level = SITES_TROUBLE_LEVEL;
+	assert_int_equal(arena_apply(a, &c), 0);
+	assert_true(arena_said(a, "has stale file handles on n2"));
+	sees(a, 2, 0);
+	events = a->m->next_event;
+	assert_int_equal(arena_apply(a, &c), 0);
+	assert_int_equal(a->m->next_event, events);
+	c.size = POOL_TROUBLE_MAX;
+	assert_int_equal(arena_apply(a, &c), -ENOENT);
+	c.size = POOL_SOUND;
+	assert_int_equal(arena_apply(a, &c), 0);
+	assert_true(arena_said(a, "works again on n2"));
+	arena_free(a);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_trouble),
 		cmocka_unit_test(test_own_disk),
 		cmocka_unit_test(test_disk_goes_along),
 		cmocka_unit_test(test_half_a_copy_starts_nothing),

@@ -183,7 +183,7 @@ static void fill_storage(struct model *m)
 	STRCPY(p->identity, "vg-uuid");
 	STRCPY(p->holders.secret, "hush");
 	EMPTY(p->sights);
-	vec_push(&p->sights, (struct pool_sight){ 1, 7, true, true });
+	vec_push(&p->sights, (struct pool_sight){ 1, 7, true, true, POOL_STALE });
 	STRCPY(v->pool, "p");
 	STRCPY(v->name, "disk");
 	v->state = VOLUME_FAILED;

@@ -119,7 +119,7 @@ static void show(struct cli *cli, const struct reply *r)
 	machine_show(cli, g);
 	show_volumes(cli, json_object_get(g, "volumes"));
 	if (json_is_false(json_object_get(g, "image_locks")))
-		show_line(cli, "image locks", "none yet: a frozen process holds them; do not open its disks with other programs");
+		show_line(cli, "image locks", "none yet: a lost host holds them; do not open its disks with other programs");
 	backup_show_state(cli, json_object_get(g, "backups"));
 	if (json_object_get(g, "saved"))
 		show_linef(cli, "saved", "it resumes from the memory in %s", cli_str(json_object_get(g, "saved"), "volume"));

@@ -69,6 +69,15 @@ What a script or an operator may notice after an update from an earlier release:
 *The ledger's level rises*
 	The level (the format version of the cluster database) rises once all agents are updated, and *domus status --json* shows it as _level_. Older agents cannot take part from then on. Compare the level with "at least", not with "equal".
 
+*A pool on NFS 4.2 is closed to other accounts*
+	The first updated agent gives the pool's directory to root with mode 0700, so that guests can trim and write to qcow2 disks. Move other programs' files out of it first, such as libvirt's images. See *domus-storage*(7).
+
+*pool create and repository create try their directory*
+	They refuse one that cannot do what they need, such as a pool on an export with *root\_squash*. Existing pools stay, and *domus status* names their fault.
+
+*A guest goes on by itself after an error of a file*
+	It stayed in _io-error_ before, unless the pool was full. Now it is resumed every 30 s while its file takes writes.
+
 *A relay encrypts migrations*
 	From level 9 on, a process *domus-relay* runs beside a migrating guest's QEMU, and the memory travels with TLS 1.3. The ports are the same.
 
