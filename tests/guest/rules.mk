@@ -37,7 +37,7 @@ $(GUEST)/initrd.img: $(GUEST)/init $(GUEST_CACHE)/package tests/guest/kernel.py
 
 LAB_NEEDS += $(GUEST)/stamp $(GUEST)/announcer
 $(GUEST)/announcer: tests/guest/beacon.s
-$(GUEST)/tally $(GUEST)/beacon $(GUEST)/stamp $(GUEST)/announcer: $(GUEST)/%: tests/guest/%.s
+$(GUEST)/tally $(GUEST)/beacon $(GUEST)/stamp $(GUEST)/announcer $(GUEST)/virtio_beacon: $(GUEST)/%: tests/guest/%.s
 	@mkdir -p $(@D)
 	$(Q)$(AS) --32 -o $@.o $< && $(LD) -m elf_i386 -Ttext 0x7c00 -e 0x7c00 --oformat binary -o $@ $@.o
 

@@ -62,9 +62,9 @@ check-packages:
 # Node machines: emulated computers with device-mapper, LVM and watchdogs. Not a part of make check.
 #	make check-vm [K=watchdog]	all of their tests, or those whose names hold a word
 VM_TESTS := tests/lab/vmlab_machines.py tests/lab/vmlab_lvm.py tests/lab/vmlab_reserve.py tests/lab/vmlab_multipath.py tests/lab/vmlab_lockd.py tests/lab/vmlab_cluster.py tests/lab/vmlab_guest.py tests/lab/vmlab_copies.py tests/lab/vmlab_recovery.py tests/lab/vmlab_install.py tests/lab/vmlab_guard.py
-VM_TESTS += tests/lab/vmlab_fastio.py tests/lab/vmlab_pci.py
+VM_TESTS += tests/lab/vmlab_fastio.py tests/lab/vmlab_vhost.py tests/lab/vmlab_pci.py
 VM_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-audit domus-dm domus-drbd domus-launch domus-relay domus-history domus-keep domus-guardd) $(B)/bin/vmlab-storage $(B)/bin/vmlab-writer \
-	$(B)/guest/vmlinux $(B)/guest/initrd.img $(B)/guest/tally
+	$(B)/guest/vmlinux $(B)/guest/initrd.img $(B)/guest/tally $(B)/guest/virtio_beacon
 PROGRAMS += vmlab-storage
 vmlab-storage.main := tests/lab/vmlab_storage.c
 vmlab-storage.may := base storage dm

@@ -160,26 +160,6 @@ def test_a_raw_volume_migrates(cluster: list[Machine], figure) -> None:
     cluster[0].sh("/opt/domus guest stop raw1 --now")
 
 
-def test_vhost_where_the_node_has_it(cluster: list[Machine]) -> None:
-    """The guest boots without vhost-net, so it takes all features that QEMU offers. Only the second node has the module."""
-    def threads(machine: Machine) -> int:
-        return machine.sh("cat /proc/[0-9]*/task/*/comm 2>/dev/null; true").count("vhost-")
-
-    first, second = cluster
-    second.sh("modprobe vhost_net")
-    boot, _ = run_guest(cluster, "packets", 15, "8M")
-    domus(first, "guest nic add packets br0")
-    assert threads(first) == 0
-    migrate(cluster, "packets", 15)
-    assert threads(second) == 2
-    domus(first, "guest nic add packets br0")
-    assert threads(second) == 3
-    domus(first, "guest migrate packets n1 --plain")
-    assert wait_for(lambda: fetch(second, 15), START_S, "the guest answers on the first node", 0.5)[0] == boot
-    domus(first, "guest destroy packets")
-    second.sh("rmmod vhost_net")
-
-
 def test_plugged_volumes_and_vlans(cluster: list[Machine]) -> None:
     """What a namespace cannot show: logical volumes that come and go, and a bridge that knows VLANs."""
     first, second = cluster
