@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""A NAS's bad days, under a guest that writes all the time; and failovers that meet a dead host's locks."""
+"""A NAS's bad days, under a guest that writes all the time."""
 
 from __future__ import annotations
 
@@ -9,8 +9,8 @@ import pytest
 
 import labnas
 from clusterkit import refusal
-from labkit import domus, wait_for
-from sharekit import Writer, await_alarm, await_no_alarm, on_share, owner_of
+from labkit import wait_for
+from sharekit import Writer, await_alarm, await_no_alarm, on_share
 
 SHARE = os.environ.get("LAB_SHARE") or "nfs4.2"
 
@@ -102,38 +102,3 @@ def test_it_is_exported_with_other_handles(cluster, web):
     wait_for(lambda: web.stamp().boot != before.boot, 120, "the guest does not start again", 1)
     assert web.stamp().first >= before.count
     await_no_alarm(cluster)
-
-
-@pytest.fixture(name="three")
-def _three():
-    with on_share(SHARE, 3) as cluster:
-        yield cluster
-
-
-def test_a_failover_passes_the_locks_of_a_fenced_host(three):
-    for node in three.lab.nodes:
-        three.set_fence(node.name)
-    web = Writer(three, "web", "n1")
-    before, mark = web.writes(), three.mark()
-    three.node("n1").crash()
-    three.wait_event("runs without image locks", mark, 60)
-    assert web.writes().first >= before.count and not [event for event in three.events(mark) if "is locked by" in event]
-    other = three.others("n1", owner_of(three, "web").name)[0]
-    domus(other, "guest", "migrate", "web", other.name)
-    if SHARE == "nfs3":
-        three.lab.boot("n1")        # its locks never expire
-    wait_for(lambda: "image_locks" not in three.guest("web"), 180, "the guest does not take its locks", 2)
-    assert '" lock' in three.lab.nas.exec("qemu-io", "-f", "raw", "-c", "length", "/srv/domus/web.raw", check=False).stderr
-    web.writes()
-
-
-def test_a_start_waits_for_the_locks_of_a_host_that_was_confirmed_off(three):
-    """By mistake: the host has lost only its ring, and still runs the guest."""
-    web = Writer(three, "web", "n1")
-    before, mark = web.writes(), three.mark()
-    for other in ("n2", "n3"):
-        three.lab.cut("n1", other)
-    three.wait_node("n1", "lost")
-    three.ask("node", "confirm-off", "n1", "--yes")
-    three.wait_event("is locked by another process", mark, 60)
-    assert three.guest("web")["state"] == "starting" and web.writes().boot == before.boot

@@ -92,7 +92,7 @@ check-slow:
 		--basetemp=$(abspath $(B))/pytest-slow $(if $K,-k "$K") $(wildcard tests/lab/slow_*.py)
 
 #	make check-nas [SHARE=nfs4.2|nfs4.1|nfs3|smb] [K=word]	lab tests on real shares, each node with a kernel of its own
-NAS_SHORT := nas_days.py test_backup.py test_template.py
+NAS_SHORT := nas_days.py nas_locks.py test_backup.py test_template.py
 NAS_TESTS.nfs4.2 := $(NAS_SHORT) test_howto.py test_recovery.py test_repository.py test_storage.py test_move.py test_saved.py test_data.py test_selftest.py
 NAS_TESTS.nfs4.1 := $(NAS_SHORT) test_selftest.py
 NAS_TESTS.nfs3 := $(NAS_SHORT) test_selftest.py
