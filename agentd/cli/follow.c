@@ -130,8 +130,8 @@ static int follow_to_end(struct follow *f, struct reply *ret)
 	progress(f, &nothing);
 	if (v == FOLLOW_DONE)
 		return 0;
-	return cli_error(f->cli, f->failed_code, "%s %s: %s", f->cli->noun, f->cli->verb->name,
-			 buf_cstr(&text));
+	return cli_error(f->cli, f->failed_code, "%s%s%s: %s", f->cli->noun,
+			 *f->cli->verb->name ? " " : "", f->cli->verb->name, buf_cstr(&text));
 }
 
 #define STOPPED "stopped waiting; the request still stands"
