@@ -530,8 +530,8 @@ EVENT(POOL_DENIED, "pool.denied", ERROR,
 EVENT(POOL_STALE, "pool.stale", ERROR,
       "has stale file handles on {node}, so guests pause; export the share again", "@node")
 EVENT(POOL_EXPOSED, "pool.exposed", ERROR,
-      "lets other accounts into its directory on {node}; turn off the share's access lists and "
-      "all_squash",
+      "cannot be closed to other accounts on {node}; export it with no_root_squash, and without "
+      "all_squash and access lists",
       "@node")
 EVENT(POOL_FAILING, "pool.failing", ERROR,
       "returns errors on {node}; see `journalctl -u domus-agentd` there", "@node")

@@ -32,6 +32,11 @@ open_volumes() {
 
 unfit() { echo "$*" >&2; exit 49; }
 
+refuse_root() {
+	mounted_with -t nfs,nfs4 || unfit 'cannot be written by root'
+	unfit 'is exported with root_squash or all_squash, so Domus cannot keep other accounts out; export it with no_root_squash'
+}
+
 end_trial() {
 	[ -d "$t" ] || return 0
 	rm -f -- "$t/first" "$t/second"
@@ -41,15 +46,14 @@ end_trial() {
 # Tries in the new directory $t what volumes need. A file system that was mounted read-only only serves images.
 try_files() {
 	! mounted_with -O ro || return 0
-	squashed='is exported with root_squash or all_squash, so Domus cannot keep other accounts out; export it with no_root_squash'
 	trap end_trial EXIT
 	said=$(mkdir -m 700 -- "$t" 2>&1) || case $said in
 	*'Read-only file system') unfit 'is exported read-only; export it with rw' ;;
-	*'Permission denied') ! mounted_with -t nfs,nfs4 || unfit "$squashed"; unfit 'cannot be written by root' ;;
+	*'Permission denied') refuse_root ;;
 	*'not permitted') unfit 'cannot be written; is the share mounted?' ;;
 	*) echo "$said" >&2; exit 1 ;;
 	esac
-	[ -O "$t" ] || ! mounted_with -t nfs,nfs4 || unfit "$squashed"
+	[ -O "$t" ] || ! mounted_with -t nfs,nfs4 || refuse_root
 	dd if=/dev/zero of="$t/first" bs=4096 count=1 conv=fsync status=none || exit 1
 	ln -T -- "$t/first" "$t/second" || unfit 'has no hard links, which Domus needs to create volumes safely'
 	flock -n "$t/first" true || unfit 'has no locks; start lockd and statd on the server, or mount it with NFS 4'

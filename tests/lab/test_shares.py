@@ -5,9 +5,10 @@ from __future__ import annotations
 
 import pytest
 
+from clusterkit import refusal
 from datakit import bare_guest
 from labkit import domus, wait_for
-from sharekit import MIB, holds, on_share, taken, through_qemu
+from sharekit import MIB, Writer, await_alarm, holds, on_share, taken, through_qemu
 
 ANOTHER_QEMU = ("setpriv", "--reuid", "1900000001", "--regid", "1900000001", "--clear-groups")
 
@@ -64,3 +65,25 @@ def test_a_guest_starts_on_the_disk_that_came_back_from_smb(cluster):
     assert holds(cluster, "domus/db-replaced.raw", 2, 512) and holds(cluster, "domus/db-replaced.raw", 0, 1024)
     cluster.ask("backup", "delete", "db", cluster.guest("db")["backups"]["last"])
     assert not list((cluster.lab.folder / "srv/backup/db").iterdir())
+
+
+def test_a_share_that_cannot_keep_volumes_is_refused(cluster):
+    for directory in ("smb", "domus/nfs"):
+        (cluster.lab.folder / "srv" / directory).mkdir()
+    assert "file_mode=0600" in refusal(lambda: cluster.ask("pool", "create", "second", "/srv/smb")).text
+    cluster.lab.nas.export("rw,root_squash,fsid=1")
+    try:
+        assert "no_root_squash" in refusal(lambda: cluster.ask("pool", "create", "second", "/srv/domus/nfs")).text
+    finally:
+        cluster.lab.nas.export()
+
+
+def test_a_guest_waits_while_the_share_is_read_only(cluster):
+    writer = Writer(cluster, "mail", "n1")
+    before = writer.writes()
+    cluster.lab.nas.export("ro,no_root_squash,fsid=1")
+    cluster.wait_guest("mail", state="io-error")
+    await_alarm(cluster, "pool default is read-only")
+    cluster.lab.nas.export()
+    cluster.wait_guest("mail", state="running")
+    assert writer.writes().boot == before.boot
