@@ -300,7 +300,8 @@ class Node(Place):
             return labboard.guardd_command(self.lab.build, self.board, Path("/run/domus"), self.slice) + xen
         cgroup = ["--cgroup", str(self.slice)] if self.lab.config.get("guard") else []
         web = ["--web-user", WEB_USER] if self.lab.config.get("web") else []
-        return [str(self.agent_program()), *cgroup, *xen, *web, "--run-dir", "/run/domus", "--state-dir", "/var/lib/domus",
+        memory = ["--memory-mib", str(labkernel.GUESTS_MIB)] if self.kernel else []
+        return [str(self.agent_program()), *memory, *cgroup, *xen, *web, "--run-dir", "/run/domus", "--state-dir", "/var/lib/domus",
                 "--fence-dir", str(self.lab.build / "bin"), "--secrets-dir", str(self.folder / "secrets"), *self.lab.config["agent_args"]]
 
     def agent_program(self) -> Path:

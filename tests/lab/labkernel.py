@@ -29,6 +29,7 @@ PYTHON = "/usr/bin/python3"
 DISK = "disk.img"
 DISK_SIZE = "16G"       # sparse
 MEMORY_MIB = 1536
+GUESTS_MIB = 1024       # what a kernel keeps for itself differs from boot to boot, and would decide where guests go
 OUTSIDE, INSIDE, PORT = "10.79.0.1", "10.79.0.2", 700
 CLOCK_SAMPLES = 10
 
@@ -124,8 +125,10 @@ class Kernel:
         self.outside("env", "-C", str(folder), "socat", f"UNIX-LISTEN:{SOCKET},fork,unlink-early,backlog=128", f"TCP:{INSIDE}:{PORT},nodelay")
         self.outside("env", "-C", str(folder), "socat", "-t", "3600", f"TCP-LISTEN:{PORT},bind={OUTSIDE},fork", "EXEC:./fence")
         # Each system call switches between two processes, which is several times faster on one CPU.
-        cpus = sorted(os.sched_getaffinity(0))
-        self.outside("env", "-C", str(folder), "sh", "-c", OFF_AT_ITS_END, self.place.name, "taskset", "-c", str(cpus[number % len(cpus)]),
+        # n1 takes most commands, so it shares its CPU with no other kernel.
+        first, *others = sorted(os.sched_getaffinity(0))
+        cpu = others[number % len(others)] if others and number > 1 else first
+        self.outside("env", "-C", str(folder), "sh", "-c", OFF_AT_ITS_END, self.place.name, "taskset", "-c", str(cpu),
                      "linux.uml", f"mem={MEMORY_MIB}M", f"ubd0={DISK}", "uml_dir=uml", "umid=kernel",
                      "rootfstype=hostfs", "rootflags=/", "rw", "con=null", "con0=null,fd:1", "quiet", "ipv6.disable=1",
                      f"vec0:transport=tap,ifname=wire,gro=1,mac=02:0d:00:00:03:{number:02x}", "vec1:transport=tap,ifname=lab,gro=1",

@@ -26,7 +26,7 @@ from labproc import wait_for
 EARLIER = "HEAD~1"      # the update begins with the packages of this commit; they have to know the present ledger level
 # What the test adds to the commands of docs/install.md. Emulated hosts that share two processors need the longest timeout.
 ADDITIONS = {"apt-get": "-y", "domus setup": "--yes", "--name": "--ring-timeout 4000",
-             "guest install": "--os generic --memory 32M --disk-size 16M nic.model=rtl8139"}
+             "guest install": "--os generic --memory 32M --disk-size 16M nic.model=rtl8139 guest_agent=off"}
 # What setup may leave to a person at this site.
 EXPECTED = "is leased|one link only|clock is not synchronised|the token's time is|the wait for an expiry|test the watchdog"
 GUEST_PID = "pgrep -f '^[^ ]*qemu-system-x86_64 -name guest=web1@'"       # an agent that starts runs a QEMU of its own
