@@ -78,3 +78,6 @@ policy.units += mirror
 test_mirror.may := arena
 policy.units += predict
 test_predict.may := arena outline
+
+policy.units += stale_locks
+test_stale_locks.may := arena

@@ -753,66 +753,10 @@ static void test_disarmed(void **state)
 	arena_free(a);
 }
 
-static struct arena *lost_at_level_10(void)
-{
-	struct arena *a = lost(false);
-
-	a->m->level = 10;
-	return a;
-}
-
-/* Only a machine's proof lets a start pass the locks that a file server keeps, until the guest has its own. */
-static void test_stale_locks(void **state)
-{
-	struct command held = { .kind = CMD_REPORT_LOCKS, .name = "web1", .ok = true };
-	struct command failed = { .kind = CMD_REPORT_STATE, .name = "web1", .state = GUEST_IO_ERROR };
-	struct arena *a = lost_at_level_10();
-
-	(void)state;
-	arena_fenced(a, 1, NULL);
-	arena_decide(a);
-	assert_int_equal(arena_done(a, "web1", OP_START, NULL), 0);
-	assert_true(arena_guest(a, "web1")->stale_locks);
-	held.epoch = arena_guest(a, "web1")->owner.epoch;
-	assert_int_equal(arena_apply(a, &held), 0);
-	assert_false(arena_guest(a, "web1")->stale_locks);
-	/* A report of its locks may be overtaken by that of a disk's error. */
-	failed.epoch = held.epoch;
-	assert_int_equal(arena_apply(a, &failed), 0);
-	assert_int_equal(arena_apply(a, &held), 0);
-	assert_true(arena_guest(a, "web1")->stale_locks);
-	arena_free(a);
-
-	a = lost_at_level_10();
-	arena_reboot(a, 1);
-	arena_open(a, ALL, ALL);
-	assert_true(arena_guest(a, "web1")->stale_locks);
-	arena_free(a);
-}
-
-/* n1 may still run it. The proof about a node that only waited for n1's locks does not change that. */
-static void test_locks_outlast_a_persons_word(void **state)
-{
-	struct arena *a = lost_at_level_10();
-
-	(void)state;
-	arena_guest(a, "web1")->stale_locks = true;
-	assert_int_equal(confirm(a, 1, arena_life(a, 1)), 0);
-	arena_decide(a);
-	arena_is(a, "web1", GUEST_STARTING, 2);
-	assert_false(arena_guest(a, "web1")->stale_locks);
-	arena_reboot(a, 2);
-	arena_open(a, WITHOUT_1, WITHOUT_1);
-	assert_false(arena_guest(a, "web1")->stale_locks);
-	arena_free(a);
-}
-
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_disarmed),
-		cmocka_unit_test(test_stale_locks),
-		cmocka_unit_test(test_locks_outlast_a_persons_word),
 		cmocka_unit_test(test_proof_by_device),
 		cmocka_unit_test(test_owns_nothing),
 		cmocka_unit_test(test_the_whole_cluster_boots),
