@@ -88,6 +88,7 @@ static const struct {
 	  "the directory is not there: create it, or mount the storage" },
 	{ EXIT_BARE, -ENOMEDIUM, "the directory has no mark and no volumes" },
 	{ EXIT_UNMOUNTED, -ENODEV, "the directory has lost its mark and its volumes; is the share mounted?" },
+	{ EXIT_DENIED, -ENODEV, "root may not enter the directory; export it with no_root_squash" },
 	{ EXIT_UNFIT, -EPERM, "other accounts cannot be kept out of it" },
 	{ EXIT_STALE, -ESTALE, "its file handle is stale" },
 	{ EXIT_REMOUNTED, -EREMCHG, "it was mounted anew" },

@@ -17,11 +17,8 @@
 d=$1 v=$2 size=$3 t=$1/$4 format=$5 name=$6 from=$7 at=$8 how=" $9 " file=${10} object=${11} kind=${12} fromkind=${13} stamp=${14} rate=${15} salt=$4
 is() { case $how in *" $1 "*) ;; *) false ;; esac; }
 
-# Another node may just have renamed a volume. Whoever creates a pool is told of a server that refuses root.
-[ "$0" = watch ] || said=$(ask -- "$d/." 2>&1) || case $0$file$name:$said in
-identify:*'Permission denied') refuse_root ;;
-*) exit 43 ;;
-esac
+# Another node may just have renamed a volume.
+[ "$0" = watch ] || said=$(ask -- "$d/." 2>&1) || case $said in *'Permission denied') exit 52 ;; *) exit 43 ;; esac
 
 # The marks come first, since each pattern reads the whole directory.
 has_file() { for f; do [ ! -f "$f" ] || return 0; done; return 1; }

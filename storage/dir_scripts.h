@@ -23,6 +23,7 @@
 #define EXIT_UNFIT     49 /* it cannot hold volumes safely; a trial's last line says why */
 #define EXIT_STALE     50 /* its NFS server does not know it by its file handle */
 #define EXIT_REMOUNTED 51 /* it was stale, and has been mounted anew */
+#define EXIT_DENIED    52 /* root may not enter it */
 
 /* What a script is called with, after its name. */
 enum dir_arg {

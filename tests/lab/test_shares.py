@@ -67,17 +67,6 @@ def test_a_guest_starts_on_the_disk_that_came_back_from_smb(cluster):
     assert not list((cluster.lab.folder / "srv/backup/db").iterdir())
 
 
-def test_a_share_that_cannot_keep_volumes_is_refused(cluster):
-    for directory in ("smb", "domus/nfs"):
-        (cluster.lab.folder / "srv" / directory).mkdir()
-    assert "file_mode=0600" in refusal(lambda: cluster.ask("pool", "create", "second", "/srv/smb")).text
-    cluster.lab.nas.export("rw,root_squash,fsid=1")
-    try:
-        assert "no_root_squash" in refusal(lambda: cluster.ask("pool", "create", "second", "/srv/domus/nfs")).text
-    finally:
-        cluster.lab.nas.export()
-
-
 def test_a_guest_waits_while_the_share_is_read_only(cluster):
     writer = Writer(cluster, "mail", "n1")
     before = writer.writes()
@@ -87,3 +76,14 @@ def test_a_guest_waits_while_the_share_is_read_only(cluster):
     cluster.lab.nas.export()
     cluster.wait_guest("mail", state="running")
     assert writer.writes().boot == before.boot
+
+
+def test_a_share_that_cannot_keep_volumes_is_refused(cluster):
+    for directory in ("smb", "domus/nfs"):
+        (cluster.lab.folder / "srv" / directory).mkdir()
+    assert "file_mode=0600" in refusal(lambda: cluster.ask("pool", "create", "second", "/srv/smb")).text
+    cluster.lab.nas.export("rw,root_squash,fsid=1")
+    try:
+        assert "no_root_squash" in refusal(lambda: cluster.ask("pool", "create", "second", "/srv/domus/nfs")).text
+    finally:
+        cluster.lab.nas.export()
