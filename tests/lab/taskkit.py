@@ -16,7 +16,7 @@ from typing import Iterator
 
 from clusterkit import Cluster, cmdline
 from labkit import Node, wait_for
-from labproc import parent, send_signal
+from labproc import read_proc, send_signal, split_pid
 
 WAYS = ("ctrl-c", "cancel", "command", "task", "agent", "node")
 SYS_PIDFD_GETFD = 438
@@ -56,7 +56,8 @@ def begin(node: Node, *words: str, **streams: object) -> subprocess.Popen:
 def workers(node: Node) -> list[int]:
     """The processes of its tasks, without their children."""
     agent = node.daemon_pid("agent")
-    return [pid for pid in node.processes() if parent(pid) == agent and "--task" in cmdline(pid)]
+    children = read_proc(agent, f"task/{split_pid(agent)[1]}/children").split()
+    return [pid for pid in (node.pid_of(int(child)) for child in children) if "--task" in cmdline(pid)]
 
 
 def disconnect(worker: int) -> None:
