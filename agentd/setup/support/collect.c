@@ -123,8 +123,8 @@ static json_t *ask_events(struct collector *c)
 	return all;
 }
 
-/* The last self-test with its table, which only the node that has run it has; JSON's null: none. */
-static json_t *ask_selftest(struct collector *c)
+/* The last self-test with its table, which only the node that has run it has. Without one there is no file. */
+static void add_selftest(struct collector *c)
 {
 	json_auto_t *tasks = ask(c, METHOD_TASK_LIST, NULL), *part = NULL;
 	_cleanup_(buf_free) struct buf output = { 0 };
@@ -135,7 +135,7 @@ static json_t *ask_selftest(struct collector *c)
 		if (g_str_equal(text_at(task, "kind"), "selftest"))
 			last = task;
 	if (!last)
-		return json_null();
+		return;
 	do {
 		json_int_t at = json_integer_value(json_object_get(part, "next"));
 
@@ -145,7 +145,7 @@ static json_t *ask_selftest(struct collector *c)
 		buf_printf(&output, "%s%s", text_at(part, "text"), text_at(part, "error"));
 	} while (json_is_true(json_object_get(part, "more")));
 	json_object_set_new(last, "output", json_string(buf_cstr(&output)));
-	return json_incref(last);
+	add_json(c, "selftest.json", json_incref(last));
 }
 
 /* False: the ledger's secrets are unknown. */
@@ -164,7 +164,7 @@ static bool add_answers(struct collector *c, bool with_cluster)
 	if (with_cluster && configuration) {
 		add_json(c, "configuration.json", json_incref(configuration));
 		add_json(c, "events.json", ask_events(c));
-		add_json(c, "selftest.json", ask_selftest(c));
+		add_selftest(c);
 	}
 	client_close(&c->client);
 	return configuration;
