@@ -90,6 +90,7 @@ READS: dict[str, tuple[str, set[int]]] = {
     "request": (UNKNOWN_ID, {1, 3, 6}),
 }
 CHANGES = {
+    "selftest",
     "cluster init", "cluster join", "cluster leave", "arm", "disarm", "node set", "node drain", "node shutdown", "node activate",
     "node fence", "node confirm-off", "node remove", "node replace", "guest set", "guest define", "guest create", "guest undefine",
     "guest start", "guest stop", "guest shutdown", "guest destroy", "guest pause", "guest resume", "guest migrate", "guest clear",
