@@ -94,7 +94,7 @@ bench-speed:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
 	@set -e; for part in tests/bench/speed_*.py; do BUILD=$(abspath $(B)) $(PYTHON) $$part; done
 
-# On real shares; it takes hours, so not a part of make bench. PARTS="failover selftest" takes a quarter of an hour.
+# On real shares; it takes hours, so not a part of make bench. PARTS="failover selftest data" chooses.
 .PHONY: bench-nas
 bench-nas:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
