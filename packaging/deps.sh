@@ -44,7 +44,7 @@ files="guestfish linux-image-cloud-amd64 e2fsprogs"
 # Debian 13 has split two of these.
 clients="prometheus fence-agents python3-requests nginx-light ansible-core wrk restic"
 [ "$release" = 12 ] || clients="$clients promtool fence-agents-redfish"
-shares="user-mode-linux kmod e2fsprogs nfs-kernel-server samba cifs-utils python3-fusepy socat"
+shares="user-mode-linux kmod e2fsprogs nfs-kernel-server samba cifs-utils python3-fusepy socat patchelf"
 office="mmdebstrap e2fsprogs smbclient libnfs-utils"
 deb="$build libosinfo-1.0-dev build-essential debhelper dh-apparmor po-debconf apt-utils"
 rpm="$build libosinfo-1.0-dev rpm"

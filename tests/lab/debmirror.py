@@ -34,12 +34,12 @@ def field(record: str, name: str) -> str:
 
 
 class Apt:
-    """apt for one component of the host's source of Debian, with its own state and nothing installed."""
+    """apt for one component of the host's source of Debian, with its own state and nothing installed. @other: a suite that is not the host's."""
 
-    def __init__(self, state: Path, component: str) -> None:
+    def __init__(self, state: Path, component: str, other: str = "") -> None:
         source = run("apt-get", "indextargets", "--format", "$(REPO_URI)", "Origin: Debian", f"Codename: {suite()}").split()[0]
         (state / "lists/partial").mkdir(parents=True)
-        (state / "sources.list").write_text(f"deb [arch=amd64 target=Packages] {source} {suite()} {component}\n")
+        (state / "sources.list").write_text(f"deb [arch=amd64 target=Packages] {source} {other or suite()} {component}\n")
         self.component = component
         self.options = [f"-o{option}" for option in (
             f"Dir::State={state}", f"Dir::Cache={state}", "Dir::State::status=/dev/null", f"Dir::Etc::SourceList={state}/sources.list",

@@ -35,6 +35,7 @@ import labkernel
 import labnas
 import labstate
 import labtext
+import labuml
 from labproc import (Life, LabError, all_pids, arguments_of, ask_holder, connect_to, end_process, inner_pid, is_alive, is_fork, is_stopped,
                      is_traced, is_zombie, name_of, parent, patient, processes_in, read_life, send_signal, stat_fields, wait_for)
 
@@ -45,7 +46,7 @@ WEB_USER = "www-data"       # every Debian has it
 UNITS = {"corosync": "corosync", "domus-agentd": "agent"}
 LOGS = {"agent": "agentd.log", "corosync": "corosync.out", "guardd": "guardd.log", "webd": "webd.log"}
 DEFAULTS = {"nodes": 0, "token": 1000, "token_coefficient": 0, "agents": True, "agent_args": [],
-            "links": 1, "link_mode": "active", "conf_edits": [], "quorate": True, "guard": False, "empty": False, "share": ""}
+            "links": 1, "link_mode": "active", "conf_edits": [], "quorate": True, "guard": False, "empty": False, "share": "", "kernel": ""}
 SHARE_TOKEN = 3000          # as `domus setup` has it; a user-mode Linux has one CPU, and waits for its disk with it
 
 
@@ -66,7 +67,7 @@ def check_share(config: dict) -> None:
         raise LabError(f"{config['share']!r} is no share: {', '.join(labnas.MOUNTS)}")
     if config["guard"] or config["empty"] or config["links"] > 1:
         raise LabError("a lab with a share has no guard, no empty hosts and no second link")
-    labkernel.require_packages()
+    labuml.install()
 
 
 class Place:
@@ -464,11 +465,13 @@ class Lab:
         Wishes are those of DEFAULTS. "links" 2 gives the ring a second network; "conf_edits" are pairs of a text in
         corosync.conf and what stands there instead; with "quorate" False no ring is waited for; "guard" gives each node
         domus-guardd and a watchdog (see guardkit.py); "empty" hosts wait for `domus setup` (see labempty.py);
-        "xen" names the nodes that run a fake Xen (tests/xen/fake.h); "web" starts domus-webd; "share" is LAB_SHARE unless given."""
+        "xen" names the nodes that run a fake Xen (tests/xen/fake.h); "web" starts domus-webd; "share" and "kernel" are LAB_SHARE and
+        LAB_KERNEL unless given."""
         require_root()
         if not 1 <= nodes <= 16:
             raise LabError(f"{nodes} nodes: a lab has 1 to 16")
-        config = {**DEFAULTS, "nodes": nodes, "share": os.environ.get("LAB_SHARE", ""), **wishes, "made_by": os.getpid()}
+        config = {**DEFAULTS, "nodes": nodes, "share": os.environ.get("LAB_SHARE", ""), "kernel": os.environ.get("LAB_KERNEL", ""),
+                  **wishes, "made_by": os.getpid()}
         if config["share"]:
             check_share(config)
             config["token"] = max(config["token"], SHARE_TOKEN)

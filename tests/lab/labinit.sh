@@ -1,8 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The first process of a user-mode Linux in a lab: labinit.sh NAME BUILD ADDRESS PORT. Its root is this machine's.
+# The first process of a user-mode Linux in a lab: labinit.sh NAME BUILD ADDRESS PORT MODULES. Its root is this machine's.
 set -eu
-name=$1 build=$2 address=$3 port=$4
+name=$1 build=$2 address=$3 port=$4 modules=$5
 PATH=/usr/sbin:/usr/bin
 export PATH
 
@@ -10,7 +10,7 @@ mount -t proc lab /proc
 trap 'echo o >/proc/sysrq-trigger; sleep 60' EXIT
 mount -t tmpfs -o mode=755 lab /run
 mkdir /run/lib /run/lock
-ln -s /usr/lib/uml/modules /run/lib/
+ln -s "$modules" /run/lib/modules
 modprobe -d /run overlay
 
 # hostfs forgets a file when it is closed, and would read each program anew. An overlay remembers, and keeps changes here.
@@ -20,7 +20,7 @@ for directory in /usr /etc "$build/bin"; do
 	mount -t overlay -o "lowerdir=$directory,upperdir=$layers/upper,workdir=$layers/work" lab "$directory"
 done
 mkdir -p /usr/lib/modules
-ln -s /usr/lib/uml/modules/* /usr/lib/modules/
+ln -s "$modules"/* /usr/lib/modules/
 modprobe -a unix_diag bridge tun loop
 
 mount -t sysfs lab /sys

@@ -18,7 +18,8 @@ import time
 from pathlib import Path
 from typing import TYPE_CHECKING
 
-from labproc import LabError, ask_holder, call_kernel, inner_pid, wait_for
+import labuml
+from labproc import ask_holder, call_kernel, inner_pid, wait_for
 from labwire import SOCKET, Wire
 
 if TYPE_CHECKING:
@@ -128,11 +129,12 @@ class Kernel:
         # n1 takes most commands, so it shares its CPU with no other kernel.
         first, *others = sorted(os.sched_getaffinity(0))
         cpu = others[number % len(others)] if others and number > 1 else first
+        uml = labuml.get(lab.build, lab.config["kernel"])
         self.outside("env", "-C", str(folder), "sh", "-c", OFF_AT_ITS_END, self.place.name, "taskset", "-c", str(cpu),
-                     "linux.uml", f"mem={MEMORY_MIB}M", f"ubd0={DISK}", "uml_dir=uml", "umid=kernel",
-                     "rootfstype=hostfs", "rootflags=/", "rw", "con=null", "con0=null,fd:1", "quiet", "ipv6.disable=1",
+                     *uml.command, f"mem={MEMORY_MIB}M", f"ubd0={DISK}", "uml_dir=uml", "umid=kernel",
+                     "rootfstype=hostfs", "rw", "con=null", "con0=null,fd:1", "quiet", "ipv6.disable=1",
                      f"vec0:transport=tap,ifname=wire,gro=1,mac=02:0d:00:00:03:{number:02x}", "vec1:transport=tap,ifname=lab,gro=1",
-                     f"init={SOURCE}/labinit.sh", "--", self.place.name, str(lab.build), INSIDE, str(PORT))
+                     f"init={SOURCE}/labinit.sh", "--", self.place.name, str(lab.build), INSIDE, str(PORT), str(uml.modules))
 
     def answers(self) -> bool:
         try:
@@ -163,8 +165,3 @@ chmod 755 {fence}
         if str(view) not in views_below(view):
             self.place.lab.switch.start("views.log", PYTHON, "-B", str(SOURCE / "labview.py"), str(self.place.folder), disk_at, str(view))
             wait_for(lambda: os.path.ismount(view), 20, f"{view} is not mounted (see {self.place.lab.switch.folder}/views.log)", 0.05)
-
-
-def require_packages() -> None:
-    if subprocess.run([SOURCE.parents[1] / "packaging/deps.sh", "install", "shares"], check=False).returncode:
-        raise LabError("a lab with a NAS needs packages: packaging/deps.sh install shares")
