@@ -74,6 +74,7 @@ struct storage_backend {
 	int (*list)(void *ctx, storage_list_fn *done, void *arg, struct err *ret_err);
 	int (*space)(void *ctx, storage_space_fn *done, void *arg, struct err *ret_err);
 	int (*watch)(void *ctx, storage_watch_fn *done, void *arg, struct err *ret_err); /* NULL: it finds nothing */
+	int (*touch)(void *ctx, const char *files, storage_done_fn *done, void *arg, struct err *ret_err); /* NULL: it has no files */
 	/*
 	 * As storage_identify; with @ours NULL nothing is written, and folders around it count too, unless @instead is given: that mark goes.
 	 * NULL: nothing can be told

@@ -39,6 +39,7 @@ struct job {
 	struct child *child; /* NULL for STORAGE_UNMAP, which needs none, and while @image works */
 	struct image *image; /* that it is made of */
 	struct env_timer *soon;
+	char *files;          /* of STORAGE_TOUCH; owned */
 	char temp[TEMP_MAX];  /* a file's name in the folder, while it is being made */
 	bool cleaning;        /* away with @temp; then @result is told */
 	struct mono begun;
@@ -76,6 +77,7 @@ static const struct {
 	[STORAGE_SPACE] = { "measure", 30 * US_PER_S },
 	[STORAGE_WATCH] = { "look at", 15 * US_PER_S },
 	[STORAGE_IDENTIFY] = { "mark", 30 * US_PER_S },
+	[STORAGE_TOUCH] = { "touch", 120 * US_PER_S },
 };
 
 static const struct {
@@ -127,6 +129,7 @@ static void job_free(struct job *j)
 	vec_drop(&d->jobs, j);
 	env_cancel(&d->env, &j->soon);
 	image_free(j->image);
+	free(j->files);
 	mem_freep(&j);
 }
 
@@ -376,7 +379,7 @@ static int run(struct job *j, struct err *ret_err)
 	argv[4 + ARG_RATE] = rate;
 	argv[4 + ARG_STAMP] = stamp;
 	argv[4 + ARG_FOLDER] = d->path;
-	argv[4 + ARG_VOLUME] = w->volume;
+	argv[4 + ARG_VOLUME] = j->files ?: w->volume;
 	argv[4 + ARG_SIZE] = size;
 	argv[4 + ARG_TEMP] = j->temp;
 	argv[4 + ARG_FORMAT] = w->format[0] || w->op == STORAGE_EXPORT ? w->format : "raw";
@@ -607,6 +610,15 @@ static int dir_watch(void *ctx, storage_watch_fn *done, void *arg, struct err *r
 	return start(j, ret_err);
 }
 
+static int dir_touch(void *ctx, const char *files, storage_done_fn *done, void *arg, struct err *ret_err)
+{
+	struct job *j = job_new(ctx, STORAGE_TOUCH, "", arg);
+
+	j->fn.done = done;
+	j->files = mem_strdup(files);
+	return start(j, ret_err);
+}
+
 static int dir_identify(void *ctx, const char *ours, const char *instead, storage_marks_fn *done, void *arg, struct err *ret_err)
 {
 	struct job *j = job_new(ctx, STORAGE_IDENTIFY, "", arg);
@@ -659,6 +671,7 @@ const struct storage_backend storage_dir = {
 	.list = dir_list,
 	.space = dir_space,
 	.watch = dir_watch,
+	.touch = dir_touch,
 	.identify = dir_identify,
 	.map = dir_map,
 	.unmap = dir_unmap,

@@ -243,14 +243,17 @@ do_export() {
 # proves that nothing was cut off. The header of a qcow2 says in 24 bytes from the eighth on where the name of
 # its base stands, how long that is (1023 at most, whatever it says), and the size.
 do_list() {
-	! mounted_with -t nfs,nfs4 || find "$d/" -maxdepth 1 -type f -exec stat --cached=never -- {} + >/dev/null 2>&1
+	choose_flags
+	[ -z "$flags" ] || find "$d/" -maxdepth 1 -type f -exec stat --cached=never -- {} + >/dev/null 2>&1
 	find "$d" -maxdepth 1 -type f -name '*.raw' -printf '%s %b /%f\0' &&
 	find "$d" -maxdepth 1 -type f -name '*.qcow2' -exec sh -c '
+		flags=$0
+		part() { dd if="$f" $flags iflag=skip_bytes skip="$1" bs="$2" count=1 status=none; }
 		for f; do
-			set -- $(od -An -w24 -tu8 --endian=big -j8 -N24 -- "$f") 0 0 0
-			base=; [ "$1" = 0 ] || base=$(tail -c +$(($1 + 1)) -- "$f" | head -c $(($2 >> 32)) | head -c 1024 | tr -d "\0")
+			set -- $(part 8 24 | od -An -w24 -tu8 --endian=big) 0 0 0
+			base=; [ "$1" = 0 ] || base=$(part "$1" 1024 | head -c $(($2 >> 32)) | tr -d "\0")
 			printf "%s %s %s/%s\0" "$3" "$(stat -c %b -- "$f")" "$base" "${f##*/}"
-		done' sh {} + && printf end
+		done' "$flags" {} + && printf end
 }
 
 # Prints the format, which says how the file is called. A guest can start, and mostly read, without an open mode.
@@ -271,6 +274,14 @@ do_room() {
 	try_write "$f" || exit 1
 	# shellcheck disable=SC2004 # it is a product, not a number
 	free=$(stat -f -c '%S*%a' -- "$d") && [ $(($free)) -ge 16777216 ] || { echo 'No space left on device' >&2; exit 1; }
+}
+
+do_touch() {
+	on_nfs || exit 0
+	set --
+	for x in $v; do set -- "$@" "$d/$x"; done
+	open_volumes "$@"
+	try_write "$@"
 }
 
 # What keeps guests from their disks. A directory that is missing or has no mark is do_identify's business.
@@ -296,7 +307,10 @@ do_watch() {
 do_identify() {
 	m=@POOL_MARK@
 	is_mark() { [ -f "$1" ] && [ ! -L "$1" ]; }
-	read_mark() { head -c 127 -- "$1" | head -n 1 | tr -cd 'A-Za-z0-9:-'; }
+	choose_flags
+	begin_of() { dd if="$1" ${flags:+"$flags"} bs=512 count=1 status=none; }
+	first_word() { head -c 127 | head -n 1 | tr -cd 'A-Za-z0-9:-'; }
+	read_mark() { begin_of "$1" | first_word; }
 	tell() { ! is_mark "$1" || { read_mark "$1"; printf ' %s\0' "$1"; }; }
 	# The shell would miss an error that comes only at the close.
 	write_temp() { dd of="$t" conv=fsync status=none; }
@@ -312,13 +326,11 @@ do_identify() {
 			rm -f -- "$accept"
 			sync -- "$d"
 		elif [ -n "$name" ] && [ "$(read_mark "$d/$m")" = "$name" ]; then
-			{ printf '%s\n' "$file"; head -c 512 -- "$d/$m" | tail -n +2; } | write_temp && mv -fT -- "$t" "$d/$m" || exit 1
+			{ printf '%s\n' "$file"; begin_of "$d/$m" | tail -n +2; } | write_temp && mv -fT -- "$t" "$d/$m" || exit 1
 			sync -- "$d"
 		fi
-		text=$(head -c 512 -- "$d/$m") || exit 1
-		# Guests may run on volumes that no step has opened yet.
-		is marked || [ "$(read_mark "$d/$m")" != "$file" ] || open_volumes "$d/" \( -name '*.raw' -o -name '*.qcow2' \)
-		printf '%s\n' "$text" | read_mark -
+		text=$(begin_of "$d/$m") || exit 1
+		printf '%s\n' "$text" | first_word
 		printf '@%s %s\0' "$(printf '%s\n' "$text" | sed -n '3s/^site \([0-9a-f]\{8\}\).*/\1/p')" "$d/$m"
 		exit 0
 	fi

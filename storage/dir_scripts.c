@@ -22,4 +22,5 @@ const char *const dir_steps[STORAGE_OP_MAX] = {
 	[STORAGE_SPACE] = "space",
 	[STORAGE_WATCH] = "watch",
 	[STORAGE_IDENTIFY] = "identify",
+	[STORAGE_TOUCH] = "touch",
 };

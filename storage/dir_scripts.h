@@ -28,7 +28,7 @@
 /* What a script is called with, after its name. */
 enum dir_arg {
 	ARG_FOLDER,
-	ARG_VOLUME,
+	ARG_VOLUME, /* of STORAGE_TOUCH: the files */
 	ARG_SIZE,
 	ARG_TEMP,   /* a name in the folder that is this call's alone */
 	ARG_FORMAT,

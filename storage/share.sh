@@ -8,9 +8,16 @@ ask() { stat --cached=never "$@"; }
 size_of() { ask -c %s -- "$1"; }
 
 mounted_with() { findmnt -n -T "$d" "$@" >/dev/null; }
+on_nfs() { mounted_with -t nfs,nfs4; }
 
-# Runs a shell command as an account that is neither a person's nor a QEMU's (LAUNCH_USER).
-as_stranger() { setpriv --reuid 1899999999 --regid 1899999999 --clear-groups sh -c "$@" 2>/dev/null; }
+# Sets flags for dd. NFS hands out no delegation for a direct read, and this host may die with one.
+choose_flags() { on_nfs && flags=iflag=direct || flags=; }
+
+# stranger can|cannot COMMAND FILE: tries it as an account that is neither a person's nor a QEMU's (LAUNCH_USER).
+# Both are false if the try itself fails.
+stranger() {
+	[ "$(setpriv --reuid 1899999999 --regid 1899999999 --clear-groups sh -c "($2) 2>/dev/null && echo can || echo cannot" "$3")" = "$1" ]
+}
 
 # NFS 4.2 makes and finds holes in the name of the caller, not of the account that has opened the file. QEMU has
 # become an account of its own by then, and each end of a migration has another. So there the mode of a volume
@@ -20,20 +27,19 @@ needs_open_modes() { mounted_with -O vers=4.2; }
 # False if other accounts still get in, as by a server's access lists.
 close_directory() {
 	[ "$(ask -c %u:%a -- "$d/.")" = 0:700 ] || { chown 0 -- "$d/." && chmod 00700 -- "$d"; } || return 1
-	! as_stranger 'cd "$0"' "$d"
+	stranger cannot 'cd "$0"' "$d"
 }
 
-# open_volumes PATH [TEST...]: the files that find finds. One with a second name could be reached by that.
+# open_volumes FILE...: one with a second name could be reached by that.
 open_volumes() {
 	needs_open_modes || return 0
-	where=$1; shift
-	close_directory && find "$where" -maxdepth 1 -type f -links 1 ! -perm 666 "$@" -exec chmod 666 -- {} +
+	close_directory && find "$@" -maxdepth 0 -type f -links 1 ! -perm 666 -exec chmod 666 -- {} +
 }
 
 unfit() { echo "$*" >&2; exit 49; }
 
 refuse_root() {
-	mounted_with -t nfs,nfs4 || unfit 'cannot be written by root'
+	on_nfs || unfit 'cannot be written by root'
 	unfit 'is exported with root_squash or all_squash, so Domus cannot keep other accounts out; export it with no_root_squash'
 }
 
@@ -53,16 +59,16 @@ try_files() {
 	*'not permitted') unfit 'cannot be written; is the share mounted?' ;;
 	*) echo "$said" >&2; exit 1 ;;
 	esac
-	[ -O "$t" ] || ! mounted_with -t nfs,nfs4 || refuse_root
+	[ -O "$t" ] || ! on_nfs || refuse_root
 	dd if=/dev/zero of="$t/first" bs=4096 count=1 conv=fsync status=none || exit 1
 	ln -T -- "$t/first" "$t/second" || unfit 'has no hard links, which Domus needs to create volumes safely'
 	flock -n "$t/first" true || unfit 'has no locks; start lockd and statd on the server, or mount it with NFS 4'
 	chmod 666 -- "$t/first"
-	if as_stranger ': <"$0"' "$t/first"; then
+	if ! stranger cannot ': <"$0"' "$t/first"; then
 		! mounted_with -t cifs,smb3 || unfit 'lets every account read new files; mount it with file_mode=0600,dir_mode=0700'
 		unfit 'lets every account read new files; turn off its access lists and all_squash'
 	fi
-	! needs_open_modes || as_stranger ': >>/proc/self/fd/3' 3<"$t/first" ||
+	! needs_open_modes || stranger can ': >>/proc/self/fd/3' sh 3<"$t/first" ||
 		unfit 'ignores the modes of files, so guests could not write; turn off its access lists, or mount it with vers=4.1'
 	end_trial
 }
@@ -92,5 +98,5 @@ mount_anew() (
 	[ -f "$trial$inside/@POOL_MARK@" ] && umount -c -l -- "$point" && mount --bind -- $trial "$point"
 )
 
-# Setting a time is the least that a server cannot do while it takes no writes.
-try_write() { touch -c -a -- "$1"; }
+# Setting a time is the least that a server cannot do while it takes no writes. It also recalls other clients' delegations.
+try_write() { touch -c -h -a -- "$@"; }

@@ -189,6 +189,8 @@ NFS 3, 4.1 and 4.2 work; only 4.2 passes a guest's trims on. Export the share wi
 
 An NFS 4.2 server checks a file's mode at each trim, and each QEMU runs under an account of its own. So Domus gives the pool's directory to root with mode 0700, and then its volumes the mode 0666. It closes the directory again if somebody opens it. A volume with a second hard link keeps its mode.
 
+An NFS 4 server may delegate an open file to a node, and would keep it from others for a whole lease after that node's loss. So a second after a guest has started or changed, and every ten minutes, the next node sets the access time of its volumes, which recalls such delegations.
+
 Each node tries the directory every 30 s. *domus status* and the events name what is wrong, and on which nodes:
 
 [[ *The server*

@@ -347,6 +347,29 @@ int storage_watch(struct storage *s, const char *pool_name, storage_watch_fn *do
 	return storage_refused(c, pool->backend->watch(pool->ctx, watched, c, ret_err));
 }
 
+static void touched(void *arg, const struct err *err)
+{
+	struct call *c = arg;
+
+	c->result = *err;
+	storage_answer(c);
+}
+
+int storage_touch(struct storage *s, const char *pool_name, const char *files, storage_done_fn *done, void *arg, struct err *ret_err)
+{
+	struct pool *pool = storage_find_pool(s, pool_name, ret_err);
+	struct call *c;
+
+	if (!pool)
+		return -ENODEV;
+	if (!pool->backend->touch)
+		return err_set(ret_err, -ENOTSUP, "pool %s: it has no files", pool_name);
+	c = storage_call_new(s, pool, CALL_TOUCH, NULL);
+	c->fn.done = done;
+	c->arg = arg;
+	return storage_refused(c, pool->backend->touch(pool->ctx, files, touched, c, ret_err));
+}
+
 static void unmarked(void *arg, const struct err *err, const struct storage_mark *marks, size_t n)
 {
 	(void)err;

@@ -103,6 +103,7 @@ enum storage_op {
 	STORAGE_WATCH,
 	STORAGE_IDENTIFY,
 	STORAGE_TEND, /* volume, size, copy, link: the copy is set up and seeks the other one. A stale one that is missing is made */
+	STORAGE_TOUCH,
 	STORAGE_OP_MAX
 };
 
@@ -275,6 +276,11 @@ int storage_space(struct storage *s, const char *pool, storage_space_fn *done, v
  * -EREMCHG if it was stale and has been mounted anew, or another error.
  */
 int storage_watch(struct storage *s, const char *pool, storage_watch_fn *done, void *arg, struct err *ret_err);
+/*
+ * For volumes that are in use, here or elsewhere: has an NFS server recall other nodes' delegations of them, and opens their modes where
+ * trims need that. @files: NAME.FORMAT of each, with blanks between; copied. No other call waits for this one. -ENOTSUP: it is no directory.
+ */
+int storage_touch(struct storage *s, const char *pool, const char *files, storage_done_fn *done, void *arg, struct err *ret_err);
 /*
  * Tells the mark of a pool's place. A folder without one, or with the mark @instead (NULL: none), gets @ours first; several nodes may do that
  * at the same time, and the first one's stands. -ENOTSUP: of this kind of pool nothing can be told.

@@ -28,7 +28,7 @@ struct pool {
 	bool forgotten;
 };
 
-enum call_kind { CALL_WORK, CALL_LIST, CALL_SPACE, CALL_WATCH, CALL_IDENTIFY, CALL_LOOK, CALL_MAP, CALL_UNMAP };
+enum call_kind { CALL_WORK, CALL_LIST, CALL_SPACE, CALL_WATCH, CALL_TOUCH, CALL_IDENTIFY, CALL_LOOK, CALL_MAP, CALL_UNMAP };
 
 /*
  * One running call. Map and unmap are the only ones that can be answered without the backend: then

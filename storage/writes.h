@@ -9,7 +9,7 @@
 static inline bool storage_op_writes(enum storage_op op)
 {
 	return op != STORAGE_LIST && op != STORAGE_SPACE && op != STORAGE_WATCH &&
-	       op != STORAGE_UNMAP && op != STORAGE_TEND;
+	       op != STORAGE_UNMAP && op != STORAGE_TEND && op != STORAGE_TOUCH;
 }
 
 #endif

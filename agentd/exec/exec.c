@@ -364,6 +364,7 @@ void exec_sync(struct exec *x, uint32_t node)
 	pulse_watch(x);
 	installer_watch(x);
 	relock_follow(x);
+	recall_follow(x);
 	carry_sweep(x);
 	devices_watch(x);
 	devices_confirm(x);
@@ -452,6 +453,7 @@ void exec_free(struct exec *x)
 	unfence_stop(x);
 	node_down_free(x);
 	watch_free(x);
+	recall_free(x);
 	vec_free(&x->keys);
 	room_free(x);
 	map_free(x->locks);

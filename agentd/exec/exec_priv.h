@@ -6,6 +6,7 @@
 #include "base/map.h"
 #include "base/vec.h"
 #include "exec/exec.h"
+#include "exec/recall.h"
 #include "policy/lookup.h"
 #include "policy/notice.h"
 
@@ -109,6 +110,7 @@ struct exec {
 	VEC(struct measuring *) measurings;	/* under way */
 	VEC(uint64_t) keys;		/* of the lives that may write to shared disks */
 	uint64_t keys_revision;
+	struct recalls recalls;
 	struct env_timer *watch;
 	unsigned watch_yields;		/* times in a row that it was put off for a start */
 	struct map *watchings;		/* pool -> struct watching; NULL: before the first sync. Those of pools that are gone stay */

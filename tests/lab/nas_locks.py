@@ -7,6 +7,7 @@ import os
 
 import pytest
 
+from datakit import bare_guest
 from labkit import domus, wait_for
 from sharekit import Writer, on_share, owner_of
 
@@ -34,6 +35,20 @@ def test_a_failover_passes_the_locks_of_a_fenced_host(three):
     wait_for(lambda: "image_locks" not in three.guest("web"), 180, "the guest does not take its locks", 2)
     assert '" lock' in three.lab.nas.exec("qemu-io", "-f", "raw", "-c", "length", "/srv/domus/web.raw", check=False).stderr
     web.writes()
+
+
+def test_no_host_keeps_a_delegation_of_a_running_guests_disk(three):
+    """A failover would wait until its lease has expired. Nothing reads the disks on the NAS here, since that recalls some."""
+    def delegated():
+        states = three.lab.nas.exec("sh", "-c", "cat /proc/fs/nfsd/clients/*/states", check=False).stdout.splitlines()
+        assert SHARE == "nfs3" or any("type: open" in line and "cached.raw" in line for line in states)
+        return [line for line in states if "type: deleg" in line]
+    three.ask("volume", "create", "cached", "1M")
+    three.ask("volume", "create", "image", "1M", "--format", "qcow2")
+    three.ask("guest", "create", "-", "--on", "n3", stdin=bare_guest("web", disks=[{"volume": "cached", "cache": "writeback"}, {"volume": "image"}]))
+    wait_for(lambda: not delegated(), 30, "a delegation stays", 0.5)
+    domus(three.node("n3"), "pool", "check", "default")
+    assert not delegated()
 
 
 def test_a_start_waits_for_the_locks_of_a_host_that_was_confirmed_off(three):

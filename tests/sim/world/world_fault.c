@@ -74,7 +74,7 @@ static const char *const storage_op_names[STORAGE_OP_MAX] = {
 	[STORAGE_RENAME] = "rename", [STORAGE_REVERT] = "revert", [STORAGE_EXPORT] = "export",
 	[STORAGE_SNAPSHOT] = "snapshot", [STORAGE_SNAPSHOT_REMOVE] = "snapshot-remove", [STORAGE_SPACE] = "space",
 	[STORAGE_ROOM] = "room",     [STORAGE_WATCH] = "watch",   [STORAGE_IDENTIFY] = "identify",	  [STORAGE_SNAPSHOT_COPIED] = "snapshot-copied",
-	[STORAGE_TEND] = "tend",
+	[STORAGE_TEND] = "tend",     [STORAGE_TOUCH] = "touch",
 };
 TABLE_DEFINE(storage_op, enum storage_op, STORAGE_OP_MAX)
 
