@@ -74,8 +74,9 @@ class Disks:
 
     def file(self, volume: str) -> Path:
         """The copy that a migration has left goes a moment later."""
-        assert self.files(volume), f"{volume} has no file"
-        return wait_for(lambda: len(found := self.files(volume)) == 1 and found, 30, f"{volume} has several files", 0.05)[0]
+        found = self.files(volume)
+        assert found, f"{volume} has no file"
+        return found[0] if len(found) == 1 else wait_for(lambda: len(found := self.files(volume)) == 1 and found, 30, f"{volume} has several files", 0.05)[0]
 
     def read(self, volume: str) -> str:
         return self.images.read(self.file(volume))

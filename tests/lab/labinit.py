@@ -115,11 +115,21 @@ def with_file(path: str, flags: int, work, mode: int = 0):
         os.close(fd)
 
 
+def ask_agent(request: str, timeout_s: float) -> str:
+    """One line to the agent's stream socket, and its answer."""
+    with socket.socket(socket.AF_UNIX) as agent:
+        agent.settimeout(timeout_s)
+        agent.connect("\0domus@stream")
+        agent.sendall(f"{request}\n".encode())
+        with agent.makefile(encoding="utf-8") as lines:
+            return lines.readline()
+
+
 STREAMS = {"run": run, "connect": connect}
 CALLS = {
     **labproc.ANYWHERE, **{name: getattr(os, name) for name in (
         "getpid", "listdir", "readlink", "mkdir", "rmdir", "unlink", "rename", "link", "symlink", "chmod", "lchown", "truncate", "sync")},
-    "start": start, "processes": processes, "lstat": lstat, "time": time.time,
+    "ask_agent": ask_agent, "start": start, "processes": processes, "lstat": lstat, "time": time.time,
     "set_time": lambda seconds: time.clock_settime(time.CLOCK_REALTIME, time.time() + seconds),
     "statvfs": lambda path: {name: getattr(os.statvfs(path), name) for name in STATVFS},
     "utime": lambda path, times: os.utime(path, ns=times, follow_symlinks=False) if times else os.utime(path, follow_symlinks=False),
@@ -134,7 +144,7 @@ def answer(name: str, arguments: list) -> tuple[int, object]:
     try:
         return 0, CALLS[name](*arguments)
     except OSError as error:
-        return error.errno, error.strerror
+        return error.errno or errno.ETIMEDOUT, str(error.strerror)
     except labproc.LabError as error:
         return errno.ETIMEDOUT, str(error)
 

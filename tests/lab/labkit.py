@@ -47,8 +47,28 @@ def domus(node: Node, *arguments: str, timeout: float = 60, stdin: str | None = 
     return answer(node, *arguments, timeout=timeout, stdin=stdin)["result"]
 
 
+def read_directly(node: Node, arguments: tuple[str, ...]) -> dict | None:
+    """What tests poll, by the local API: a user-mode Linux is slow to start programs. None leaves the question, or its error, to domus."""
+    match arguments:
+        case ("status",):
+            request = {"method": "status", "params": {"usage": True}}
+        case ("guest" | "volume", "list"):
+            request = {"method": ".".join(arguments)}
+        case ("guest", "show", name):
+            request = {"method": "guest.show", "params": {"name": name}}
+        case _:
+            return None
+    try:
+        reply = json.loads(node.kernel.call("ask_agent", json.dumps({"id": 1, **request}), 5))
+    except (OSError, LabError, ValueError):
+        return None
+    return reply if reply["ok"] and reply["current"] else None
+
+
 def answer(node: Node, *arguments: str, timeout: float = 60, stdin: str | None = None) -> dict:
     """Runs domus on a node and returns its whole answer: result, index, term, age_ms, current."""
+    if node.kernel and (known := read_directly(node, arguments)):
+        return known
     done = node.exec("domus", *arguments, "--json", check=False, timeout=timeout, stdin=stdin)
     if done.returncode != 0:
         raise DomusFailed(node, arguments, done.returncode, done.stderr.strip())

@@ -70,8 +70,7 @@ def call_kernel(holder: int, name: str, *arguments: object):
     known = vars(wires)
     try:
         wire = known.pop(holder, None) or Wire.to(holder, patient(30))
-        wire.send(name, *arguments)
-        code, result = wire.receive()
+        code, result = wire.exchange(name, *arguments)
     except OSError as error:
         raise LabError(f"the kernel beside process {holder} does not answer: {error}") from error
     known[holder] = wire

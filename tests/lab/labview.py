@@ -39,8 +39,7 @@ class View(Operations):
             return self.while_off(name, arguments)
         try:
             wire, self.wire = self.wire if life == self.life and self.wire else Wire.to(life.pid, ANSWER_S), None
-            wire.send(name, *arguments)
-            code, result = wire.receive()
+            code, result = wire.exchange(name, *arguments)
         except OSError as error:
             raise FuseOSError(errno.EHOSTDOWN) from error
         self.life, self.wire = life, wire

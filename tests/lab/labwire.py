@@ -55,10 +55,14 @@ class Wire:
     def receive(self) -> tuple:
         return marshal.loads(self.read(int.from_bytes(self.read(4))))
 
-    def call(self, name: str, *arguments: object):
-        """The result of a function of labinit.py. Its OSError is raised here."""
+    def exchange(self, name: str, *arguments: object) -> tuple[int, object]:
+        """Calls a function of labinit.py: 0 and its result, or its errno and a text. An OSError is the wire's own."""
         self.send(name, *arguments)
-        code, result = self.receive()
+        return self.receive()
+
+    def call(self, name: str, *arguments: object):
+        """The same, with the function's OSError raised here."""
+        code, result = self.exchange(name, *arguments)
         if code:
             raise OSError(code, result)
         return result
