@@ -4,11 +4,11 @@
 #include "qemu_mirror_plan.h"
 
 #include "qemu/machine/qemu_parts.h"
+#include "qemu_int.h"
 
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #define PARKED     "parked"
 #define BUFFER_MAX (UINT64_C(64) << 20) /* QEMU makes 16 requests of it */
@@ -31,15 +31,13 @@ static bool is_copied_last(const struct mirror_target *t)
 static void open_target(const struct mirror_target *t, bool cached, qemu_plan *out)
 {
 	json_t *size = strcmp(t->format, "raw") ? NULL : json_integer((json_int_t)t->size);
-	struct stat st;
-	bool is_device =
-		!strncmp(t->path, "/dev/", 5) && stat(t->path, &st) == 0 && S_ISBLK(st.st_mode);
 
 	qemu_plan_add(out, ACT_CALL, "blockdev-add",
 		      "{s:s, s:o, s:o*, s:s, s:{s:b}, s:{s:s, s:s, s:s}}", "driver", t->format,
 		      "node-name", name_of(t), "size", size, "discard",
 		      t->sparse ? "unmap" : "ignore", "cache", "direct", !cached, "file", "driver",
-		      is_device ? "host_device" : "file", "aio", "threads", "filename", t->path);
+		      qemu_is_device(t->path) ? "host_device" : "file", "aio", "threads",
+		      "filename", t->path);
 }
 
 /* Takes @more. A job stays until it is dismissed, so that nothing depends on an event. */
