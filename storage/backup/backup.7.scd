@@ -18,7 +18,7 @@ _/usr/share/doc/domus/docs/recovery.md_ shows the steps for a lost file, guest, 
 
 # REPOSITORIES
 
-A repository is a directory that the nodes mount under one path. NFS and SMB both work; mount SMB with *file\_mode=0600,dir\_mode=0700*, or every account of a host can read the backups. *repository create* tries to write, rename and delete there, and then writes the marker file _.domus-repository_. A node that does not find the marker writes nothing there, and *domus status* shows an alarm. This keeps backups off the system disk when a share is not mounted. Backups that are already in the directory are unchanged.
+A repository is a directory that the nodes mount under one path. NFS and SMB both work; mount SMB with *file\_mode=0600,dir\_mode=0700*. *repository create* tries to write, rename and delete there, refuses a new repository whose files every account could read, and then writes the marker file _.domus-repository_. A node that does not find the marker writes nothing there, and *domus status* shows an alarm. This keeps backups off the system disk when a share is not mounted. Backups that are already in the directory are unchanged.
 
 *--to* and *--in* take a repository's name. Without *--to* a backup goes where the guest's schedule, last backup or job points, or to the only repository. Without *--in*, Domus searches all repositories and the target directory of the guest's schedule. It warns of a repository that it cannot read, and goes on with the others: *backup verify* may then succeed with an older backup. Any node can list, verify, delete and restore. A node that sees the repository does the work and records an event. Members of the group _domus_ may do all of this except restore.
 

@@ -80,7 +80,7 @@ static int mark(const struct work *w)
 	if (r == -ENODEV && read_only)
 		return 0;
 	if ((r == 0 || r == -ENODEV) && !read_only &&
-	    trial_run(w->root, w->path, jsonr_str(w->request, "new_id"), w->err) < 0)
+	    trial_run(w->root, w->path, jsonr_str(w->request, "new_id"), r == -ENODEV, w->err) < 0)
 		return -EIO;
 	if (r == -ENODEV)
 		r = durable_write(w->root, REQUEST_MARK, json_string_value(text), w->err)

@@ -20,6 +20,7 @@
 struct trial {
 	int root;
 	struct line name, renamed;
+	bool is_exposed;
 };
 
 static bool create_directory(struct trial *t)
@@ -59,6 +60,18 @@ static bool read_file(struct trial *t)
 	return strcmp(text, CONTENT) == 0;
 }
 
+/* SMB and FAT give each file the modes of the mount. */
+static bool look_at_modes(struct trial *t)
+{
+	struct stat root, file;
+
+	if (fstat(t->root, &root) < 0 ||
+	    fstatat(t->root, SAY(t->name.text, "/" FILE_NAME), &file, 0) < 0)
+		return false;
+	t->is_exposed = root.st_mode & S_IXOTH && file.st_mode & S_IROTH;
+	return true;
+}
+
 static bool remove_directory(struct trial *t)
 {
 	return (unlinkat(t->root, SAY(t->name.text, "/" FILE_NAME), 0) == 0 || errno == ENOENT) &&
@@ -71,7 +84,7 @@ static const struct {
 } steps[] = {
 	{ "create a directory", create_directory }, { "write a file", write_file },
 	{ "rename a directory", rename_directory }, { "read a file back", read_file },
-	{ "delete files", remove_directory },
+	{ "look at a file", look_at_modes },        { "delete files", remove_directory },
 };
 
 static const char *advice_for(int code)
@@ -88,7 +101,7 @@ static const char *advice_for(int code)
 	}
 }
 
-int trial_run(int root, const char *path, const char *salt, struct err *ret_err)
+int trial_run(int root, const char *path, const char *salt, bool is_new, struct err *ret_err)
 {
 	struct trial t = { .root = root };
 
@@ -104,5 +117,10 @@ int trial_run(int root, const char *path, const char *salt, struct err *ret_err)
 		return err_set(ret_err, -EIO, "cannot %s in %s: %s%s", steps[i].what, path,
 			       strerror(code), advice_for(code));
 	}
+	if (is_new && t.is_exposed)
+		return err_set(ret_err, -EIO,
+			       "every account could read the backups in %s; mount an SMB share "
+			       "with file_mode=0600,dir_mode=0700, and FAT or NTFS with umask=077",
+			       path);
 	return 0;
 }

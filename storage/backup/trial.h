@@ -7,8 +7,9 @@
 
 /*
  * @root is a borrowed descriptor of the directory @path, and @salt makes the trial's names unique.
+ * @is_new: it is no repository yet, and so also has to keep other accounts from new files.
  * Returns 0, or -EIO with the step and the likely setting. Blocks, and removes what it has created.
  */
-int trial_run(int root, const char *path, const char *salt, struct err *ret_err);
+int trial_run(int root, const char *path, const char *salt, bool is_new, struct err *ret_err);
 
 #endif

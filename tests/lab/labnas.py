@@ -44,7 +44,7 @@ MOUNTS = {
     "nfs4.2": nfs_mount("4.2"),
     "nfs4.1": nfs_mount("4.1"),
     "nfs3": nfs_mount("3"),
-    "smb": f"mount -t cifs -o guest //{ADDRESS}/srv /srv\n" + nfs_mount("4.2", "/srv/domus"),
+    "smb": f"mount -t cifs -o guest,file_mode=0600,dir_mode=0700 //{ADDRESS}/srv /srv\n" + nfs_mount("4.2", "/srv/domus"),
     "local": "",
 }
 

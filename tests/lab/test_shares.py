@@ -5,6 +5,7 @@ from __future__ import annotations
 
 import pytest
 
+import labnas
 from clusterkit import refusal
 from datakit import bare_guest
 from labkit import domus, wait_for
@@ -50,7 +51,7 @@ def test_a_guest_starts_on_the_disk_that_came_back_from_smb(cluster):
     """n1 renames the files, and n2 has their names in its cache."""
     n1, n2 = cluster.lab.nodes
     (cluster.lab.folder / "srv/backup").mkdir()
-    assert "file_mode=0600" in n1.exec("domus", "repository", "create", "nas", "/srv/backup").stderr
+    domus(n1, "repository", "create", "nas", "/srv/backup")
     cluster.ask("volume", "create", "db", "1M")
     cluster.ask("guest", "create", "-", "--on", "n2", stdin=bare_guest("db", "db"))
     through_qemu(cluster, "db", 0, "write -P 1 512 512")
@@ -78,10 +79,14 @@ def test_a_guest_waits_while_the_share_is_read_only(cluster):
     assert writer.writes().boot == before.boot
 
 
-def test_a_share_that_cannot_keep_volumes_is_refused(cluster):
+def test_a_share_that_cannot_keep_data_safe_is_refused(cluster):
+    n1 = cluster.node("n1")
+    n1.shell(f"mkdir /run/open && mount -t cifs -o guest //{labnas.ADDRESS}/srv /run/open")
     for directory in ("smb", "domus/nfs"):
         (cluster.lab.folder / "srv" / directory).mkdir()
-    assert "file_mode=0600" in refusal(lambda: cluster.ask("pool", "create", "second", "/srv/smb")).text
+    for noun in ("pool", "repository"):
+        assert "file_mode=0600" in refusal(lambda: domus(n1, noun, "create", "second", "/run/open/smb")).text
+    assert not list((cluster.lab.folder / "srv/smb").iterdir())
     cluster.lab.nas.export("rw,root_squash,fsid=1")
     try:
         assert "no_root_squash" in refusal(lambda: cluster.ask("pool", "create", "second", "/srv/domus/nfs")).text

@@ -73,7 +73,7 @@ What a script or an operator may notice after an update from an earlier release:
 	The first updated agent gives the pool's directory to root with mode 0700, so that guests can trim and write to qcow2 disks. Move other programs' files out of it first, such as libvirt's images. See *domus-storage*(7).
 
 *pool create and repository create try their directory*
-	They refuse one that cannot do what they need, such as a pool on an export with *root\_squash*. Existing pools stay, and *domus status* names their fault.
+	They refuse one that cannot do what they need, such as a pool on an export with *root\_squash*, or a repository on an SMB share without *file\_mode=0600,dir\_mode=0700*. Existing pools and repositories stay, and *domus status* names a pool's fault.
 
 *A guest goes on by itself after an error of a file*
 	It stayed in _io-error_ before, unless the pool was full. Now it is resumed every 30 s while its file takes writes.
