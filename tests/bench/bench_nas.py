@@ -21,7 +21,7 @@ from datamachine import RULES  # noqa: E402
 from labcore import build_folder  # noqa: E402
 from labkit import wait_for  # noqa: E402
 from sharekit import Writer, on_share, owner_of  # noqa: E402
-from torture_data import play_share  # noqa: E402
+from torture_data import play_labs  # noqa: E402
 
 RUNS = int(os.environ.get("RUNS") or 5)
 STEPS = int(os.environ.get("STEPS") or 2000)
@@ -75,12 +75,11 @@ def selftest() -> bool:
 
 def data() -> bool:
     os.environ.update(LAB_SHARE=SHARE, LAB_RESTING_TOKEN="1")
-    tally, outcome = play_share(STEPS, int(os.environ.get("SEED") or 1), RULES)
-    print(f"with an effect: {dict(sorted(tally.done.items()))}")
-    note("nas.data_steps", tally.steps, "steps")
-    if outcome != "failed":
-        note("nas.lost", outcome == "lost", "markers")
-    return outcome == "kept"
+    played, outcomes = play_labs(STEPS, int(os.environ.get("SEED") or 1), int(os.environ.get("LABS") or 2), RULES)
+    note("nas.data_steps", played, "steps")
+    if "failed" not in outcomes or "lost" in outcomes:
+        note("nas.lost", outcomes.count("lost"), "markers")
+    return set(outcomes) == {"kept"}
 
 
 PARTS = {"failover": failover, "selftest": selftest, "data": data}

@@ -98,7 +98,7 @@ bench-speed:
 .PHONY: bench-nas
 bench-nas:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
-	@BUILD=$(abspath $(B)) RUNS=$(RUNS) STEPS=$(STEPS) $(PYTHON) tests/bench/bench_nas.py $(filter failover selftest data,$(PARTS))
+	@BUILD=$(abspath $(B)) RUNS=$(RUNS) STEPS=$(STEPS) LAB_KERNEL=$(KERNEL) $(PYTHON) tests/bench/bench_nas.py $(filter failover selftest data,$(PARTS))
 
 # More than an hour, so not a part of make bench. ARGS="--only times" takes five minutes.
 .PHONY: bench-guard

@@ -28,6 +28,7 @@ DAY_US = 86400 * 10**6
 DAILY = 2
 STEPS_OF_A_CLUSTER = 500
 STEPS_OF_AN_EXAMPLE = 40
+STEPS_OF_A_REPORT = 100
 LIMIT = {"disks": 3, "snapshots": 3, "loose": 8, "backups": 12}
 pick = strategies.integers(0, 59)
 
@@ -569,6 +570,8 @@ def play(cluster: Cluster, steps: int, chosen_seed: int, tally: Tally, rules: li
         tally.steps += 1
         tally.done[name] += bool(getattr(operator, name)(**drawn))
         operator.nothing_is_lost()
+        if tally.steps % STEPS_OF_A_REPORT == 0:
+            print(f"seed {chosen_seed}: {tally.steps} steps", flush=True)
 
     def as_rule(name: str):
         def run(_, **drawn):

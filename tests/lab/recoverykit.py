@@ -83,6 +83,8 @@ def lose_cluster(cluster: Cluster, keeps: tuple[str, ...]) -> None:
     lab, aside = cluster.lab, cluster.lab.folder.with_name(f"{cluster.lab.name}-nas")
     for node in lab.nodes:
         node.crash()
+    if lab.nas:
+        lab.nas.exec("rpc.nfsd", "0")       # or each file would wait for a dead node's delegation
     aside.mkdir()
     for name in keeps:
         shutil.move(lab.folder / "srv" / name, aside / name)

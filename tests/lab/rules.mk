@@ -91,17 +91,18 @@ check-slow:
 	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider $(SIDE_BY_SIDE) \
 		--basetemp=$(abspath $(B))/pytest-slow $(if $K,-k "$K") $(wildcard tests/lab/slow_*.py)
 
-#	make check-nas [SHARE=nfs4.2|nfs4.1|nfs3|smb] [K=word]	lab tests on real shares, each node with a kernel of its own
+#	make check-nas [SHARE=nfs4.2|nfs4.1|nfs3|smb] [KERNEL=suite] [K=word]	lab tests on real shares, each node with a kernel of its own
 NAS_SHORT := nas_days.py nas_locks.py test_backup.py test_template.py
 NAS_TESTS.nfs4.2 := $(NAS_SHORT) test_howto.py test_recovery.py test_repository.py test_storage.py test_move.py test_saved.py test_data.py test_selftest.py
 NAS_TESTS.nfs4.1 := $(NAS_SHORT) test_selftest.py
 NAS_TESTS.nfs3 := $(NAS_SHORT) test_selftest.py
 NAS_TESTS.smb := test_backup.py test_repository.py
 SHARE ?= nfs4.2
+KERNEL ?= forky
 .PHONY: check-nas
 check-nas:
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS)
-	@BUILD=$(abspath $(B)) LAB_SHARE=$(SHARE) $(PYTHON) -m pytest -q -p no:cacheprovider \
+	@BUILD=$(abspath $(B)) LAB_SHARE=$(SHARE) LAB_KERNEL=$(KERNEL) $(PYTHON) -m pytest -q -p no:cacheprovider \
 		--basetemp=$(abspath $(B))/pytest-nas $(if $K,-k "$K") $(addprefix tests/lab/,$(NAS_TESTS.$(SHARE)))
 
 #	make torture-move [MOVES=200] [SEED=1]	disk moves that are broken at random moments

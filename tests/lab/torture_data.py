@@ -68,17 +68,24 @@ def play_share(steps: int, seed: int, rules: list[str]) -> tuple[Tally, str]:
     return tally, "kept"
 
 
+def play_labs(steps: int, seed: int, labs: int, rules: list[str]) -> tuple[int, tuple[str, ...]]:
+    """The steps that so many labs have played side by side, and each one's outcome."""
+    with ProcessPoolExecutor(labs) as pool:
+        shares = [pool.submit(play_share, math.ceil(steps / labs), seed + number, rules) for number in range(labs)]
+        tallies, outcomes = zip(*(share.result() for share in shares))
+    played = sum(tally.steps for tally in tallies)
+    print(f"{played} steps; with an effect: {dict(sorted(sum((tally.done for tally in tallies), Counter()).items()))}")
+    return played, outcomes
+
+
 def main(steps: int, seed: int, labs: int, left_out: list[str]) -> int:
     if unknown := set(left_out) - set(RULES):
         raise SystemExit(f"no such rule: {' '.join(unknown)}; there are: {' '.join(RULES)}")
     os.environ["LAB_RESTING_TOKEN"] = "1"
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     rules = [name for name in RULES if name not in left_out]
-    with ProcessPoolExecutor(labs) as pool:
-        shares = [pool.submit(play_share, math.ceil(steps / labs), seed + number, rules) for number in range(labs)]
-        tallies, outcomes = zip(*(share.result() for share in shares))
-    found = {"data.steps": (sum(tally.steps for tally in tallies), "steps")}
-    print(f"{found['data.steps'][0]} steps; with an effect: {dict(sorted(sum((tally.done for tally in tallies), Counter()).items()))}")
+    played, outcomes = play_labs(steps, seed, labs, rules)
+    found = {"data.steps": (played, "steps")}
     if "failed" not in outcomes or "lost" in outcomes:
         found["data.lost"] = (outcomes.count("lost"), "markers")
     try:
