@@ -20,6 +20,7 @@ from taskkit import await_none, begin, belongings, open_tasks, strike
 RUN_S = 1800
 REPOSITORY = "/srv/backup"
 NODES = ("n1", "n2", "n3")
+QEMU = "/usr/bin/qemu-system-x86_64"
 
 
 @pytest.fixture
@@ -135,6 +136,20 @@ def test_one_node_cannot_write_to_the_repository(site):
         status, result, errors = selftest(site)
     assert status == 1 and rows(result, "failed") == [("pool default, raw", "back up (nas)", "n2")]
     assert f"mounts {REPOSITORY}" in errors
+
+
+def test_a_node_whose_qemu_fails_shows_that_error(site):
+    """The cluster then starts the guest on another node, which is not what a person needs to know."""
+    n2, script = site.node("n2"), site.lab.folder / "srv/broken-qemu"
+    script.write_text('#!/bin/sh\ncase "$*" in *guest=selftest*) echo "out of order" >&2; exit 1 ;; esac\nexec /run/qemu "$@"\n')
+    script.chmod(0o755)
+    n2.shell(f"touch /run/qemu && mount --bind {QEMU} /run/qemu && mount --bind /srv/broken-qemu {QEMU}")
+    try:
+        status, result, _ = selftest(site)
+    finally:
+        n2.exec("umount", "--lazy", QEMU, "/run/qemu")
+    starts = [row for row in result["steps"] if row["step"].startswith("start (") and row["node"] == "n2"]
+    assert status == 1 and ["out of order" in row["why"] for row in starts] == [True, True], starts
 
 
 def test_a_guest_starts_on_the_replaced_disk(site):

@@ -2,6 +2,7 @@
  * The life of a test guest, and the orders to it. */
 #include "selftest.h"
 
+#include "cli/event_kind.h"
 #include "cli/show.h"
 #include "cli/task/worker.h"
 #include "cli/volume/volume.h"
@@ -111,6 +112,27 @@ static int create(struct probe *p, const json_t *node)
 					 "only_new", 1));
 }
 
+/* The cluster tries another node after a failed start, so `guest start` hides that failure. */
+static int fail_elsewhere(struct probe *p, const char *actual)
+{
+	_cleanup_(reply_clear) struct reply r = { 0 };
+	const char *error = NULL;
+	const json_t *event;
+	size_t i;
+
+	cli_try(&p->test->quiet, METHOD_WHY, json_pack("{s:s}", "guest", p->name.text), &r);
+	json_array_foreach(json_object_get(r.result, "reasons"), i, event) {
+		const json_t *fields = json_object_get(event, "fields");
+
+		if (cli_event_kind(event, "kind") == EVENT_GUEST_START_FAILED &&
+		    !strcmp(cli_str(fields, "node"), cli_str(p->node, "name")))
+			error = cli_str(fields, "error");
+	}
+	if (error)
+		return cli_error(&p->test->quiet, 1, "%s", error);
+	return cli_error(&p->test->quiet, 1, "the guest runs on %s instead", actual);
+}
+
 /* A guest whose disk has failed is paused, and one that has crashed is stopped. */
 static int check_runs(struct probe *p)
 {
@@ -124,8 +146,7 @@ static int check_runs(struct probe *p)
 		return cli_error(&p->test->quiet, 1, "the guest is in the state %s: %s", state,
 				 show_reason(r.result));
 	if (strcmp(cli_str(r.result, "node"), cli_str(p->node, "name")) != 0)
-		return cli_error(&p->test->quiet, 1, "the guest runs on %s instead",
-				 cli_str(r.result, "node"));
+		return fail_elsewhere(p, cli_str(r.result, "node"));
 	return 0;
 }
 
