@@ -191,9 +191,10 @@ static int look_at_jobs(struct keep *k, uint64_t *done)
 
 		if (*error) {
 			keep_fail(k, "cannot copy %s: %s", jsonr_str(disk, "name"),
-				  strcmp(error, strerror(EACCES)) ? error
-								  : "the place failed, or was too "
-								    "slow for the guest's writes");
+				  strcmp(error, strerror(EACCES))
+					  ? error
+					  : "the repository failed, or was too "
+					    "slow for the guest's writes");
 			return -1;
 		}
 		running += strcmp(jsonr_str(job, "status"), "concluded") != 0;
