@@ -24,7 +24,8 @@ rm -rf /{debroot.NO_DAEMONS} /etc/apt/sources.list /etc/apt/sources.list.d/* /va
 """
 # The second disk says what kind of host this one is, so that a change to that needs no new image.
 INIT = "#!/bin/sh\nmount -t proc proc /proc\nmount -o ro /dev/vdb /opt\n. /opt/boot\nexec /lib/systemd/systemd\n"
-DISK_SIZE = "3G"
+DISK_SIZE = "8G"
+INSTALLED = ("Package: domus\n", "Package: domus-agent\n", "Package: domus-web\n")
 
 
 def add_kernel(root: Path, fetched: Path, out: Path) -> None:
@@ -48,7 +49,7 @@ def add_kernel(root: Path, fetched: Path, out: Path) -> None:
 def get(build: Path, suite: str, repositories: list[Path]) -> Path:
     """The image's folder, as VmLab wants it. The packages of these repositories can be installed there without a mirror."""
     stanzas = [stanza for place in repositories for stanza in (place / "Packages").read_text().split("\n\n")]
-    needed = debroot.named("Depends", "\n".join(stanza for stanza in stanzas if stanza.startswith(("Package: domus\n", "Package: domus-agent\n"))))
+    needed = debroot.named("Depends", "\n".join(stanza for stanza in stanzas if stanza.startswith(INSTALLED)))
     packages = sorted({*PACKAGES, DHCP_CLIENTS[suite], *needed})
 
     def make(out: Path) -> None:
@@ -62,4 +63,4 @@ def get(build: Path, suite: str, repositories: list[Path]) -> Path:
         shutil.rmtree(root)
         shutil.rmtree(fetched)
 
-    return debroot.cached(build / "cache/hosts", (suite, packages, MODULES, TRIM, INIT, (HERE / "vmlab_boot.c").read_text()), make)
+    return debroot.cached(build / "cache/hosts", (suite, packages, MODULES, TRIM, INIT, DISK_SIZE, (HERE / "vmlab_boot.c").read_text()), make)

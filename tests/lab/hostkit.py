@@ -4,6 +4,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import shutil
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -18,6 +19,7 @@ from labtext import NETWORK, SWITCH_ADDRESS, address
 from vmlab import HARDWARE_CPU, KERNEL_ARGUMENTS, Machine, VmLab
 
 PATIENCE_S = 900        # a deadline for emulated processors of a busy host, not a measure
+LONG_S = 3600           # likewise, for a whole system that runs nested, or a copy of its disk
 NAS = 4
 HOST_ARGUMENTS = f"{KERNEL_ARGUMENTS} no_timer_check net.ifnames=0 cryptomgr.notests"
 INTERFACES = "etc/network/interfaces"
@@ -46,12 +48,14 @@ MASKED = ("systemd-binfmt.service proc-sys-fs-binfmt_misc.automount modprobe@.se
 BOOT = f"""
 if [ "$vmlab" = n{NAS} ]; then
 	mount -t sysfs sys /sys; mount -t tmpfs run /run
-	modprobe -a virtio_net nfsd 8021q; mount -t nfsd nfsd /proc/fs/nfsd
+	modprobe -a virtio_net virtio_console nfsd 8021q; mount -t nfsd nfsd /proc/fs/nfsd
 	ip link set lo up; ip link set eth0 up; ip link add link eth0 name tagged up type vlan id {VLAN}
 	ip address add {address(NAS)}/24 dev $wire
-	mkdir -p /export/domus; echo '/export/domus {NETWORK}.0/24(rw,no_root_squash,no_subtree_check)' >/etc/exports
+	for share in /export/domus /export/backup; do
+		mkdir -p $share; echo "$share {NETWORK}.0/24(rw,no_root_squash,no_subtree_check)"
+	done >/etc/exports
 	exportfs -r; rpc.mountd -N 3; nfsdcld; rpc.nfsd -N 3 -G 10 && echo "VMLAB-UP $vmlab"
-	exec sleep infinity
+	exec qemu-ga --path /dev/vport* --statedir /run --retry-path
 fi
 if [ ! -e /root/beacon.raw ]; then
 	cp -r /opt/$vmlab/. /
@@ -65,6 +69,13 @@ fi
 # VLAN and waits each time. On one emulated CPU that can outlast the ring's timeout, so its NICs have no filter.
 NIC_OPTIONS = {"bookworm": ",ctrl_rx=off,ctrl_rx_extra=off", "trixie": ""}
 ENVIRONMENT = "export HOME=/root LC_ALL=C.UTF-8 DEBIAN_FRONTEND=noninteractive PATH=/usr/sbin:/usr/bin:/sbin:/bin; cd; "
+# A question ends without a newline, so the shell's read cannot wait for it. Perl is in every Debian.
+TYPIST = r"""open KEYS, "+<", "/run/keys";
+while (sysread STDIN, $more, 4096) {
+    print $more; $shown .= $more;
+    syswrite KEYS, "yes\n" if $shown =~ m,(Type yes.*:|\[y/n\]) \z,i;
+    syswrite KEYS, "a passphrase for tests\n" if $shown =~ /(New passphrase.*|Repeat it): \z/;
+}"""
 
 
 class Host(Machine):
@@ -86,6 +97,17 @@ class Host(Machine):
 
     def domus(self, words: str) -> dict | list:
         return json.loads(self.sh(f"domus {words} --json"))["result"]
+
+    def type(self, command: str) -> str:
+        """Runs it on a terminal, and answers its questions. It has to succeed. Returns what the terminal has shown, as /run/terminal has it."""
+        return self.sh(f"""mkfifo /run/keys; {{ script -qefc {shlex.quote(command)} /run/terminal <>/run/keys; echo $? >/run/status; }} |
+                           perl -e {shlex.quote(TYPIST)}; rm /run/keys; exit $(cat /run/status)""", LONG_S).replace("\r\n", "\n")
+
+    def expect_no_complaint(self) -> None:
+        """In all boots so far. A lease counts only in this boot, since each shutdown ends it."""
+        complaints = self.sh("systemctl --failed --no-legend; journalctl -q -g 'apparmor=\"DENIED|ordering\\scycle' || :; "
+                             "journalctl -qb -g 'lease\\shas run out' || :")
+        assert not complaints, complaints
 
     def boot_id(self) -> str | None:
         """None while it cannot be asked."""
@@ -118,8 +140,8 @@ class Site(VmLab):
 
     machine = Host
 
-    def __init__(self, build: Path, suite: str, repositories: dict[str, Path], vlan: bool = False) -> None:
-        super().__init__(build, suite, lun_mib=(), memory_mib=768, cpu=HARDWARE_CPU,
+    def __init__(self, build: Path, suite: str, repositories: dict[str, Path], vlan: bool = False, memory_mib: int = 768) -> None:
+        super().__init__(build, suite, lun_mib=(), memory_mib=memory_mib, cpu=HARDWARE_CPU,
                          image=hostimage.get(build, suite, list(repositories.values())))
         self.nic_options = NIC_OPTIONS[suite]
         files, self.programs = self.folder / "files", self.folder / "files.ext4"
@@ -141,6 +163,17 @@ class Site(VmLab):
     @property
     def hosts(self) -> list[Host]:
         return self.machines[:NAS - 1]
+
+    @property
+    def nas(self) -> Host:
+        return self.machines[NAS - 1]
+
+    def await_guard(self) -> None:
+        def armed() -> bool:
+            asked = self.hosts[0].run("domus guard status --json", PATIENCE_S)        # fails while that agent starts
+            guards = [] if asked.status else [node["guard"] for node in json.loads(asked.out)["result"]["nodes"]]
+            return len(guards) == 3 and all(guard["armed"] and guard["settled"] for guard in guards)
+        wait_for(armed, PATIENCE_S, "not all hosts are guarded", 2)
 
     def cable(self, number: int) -> str:
         return f"tap,id=net,ifname=tap{number},script=no,downscript=no"

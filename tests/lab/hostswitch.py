@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The network of emulated hosts: a bridge in a namespace of its own, which is also their gateway and DHCP server.
+"""The network of emulated hosts: a bridge in a namespace of its own, which is also their gateway, DHCP server and web server.
 
 It notes each frame of tests/guest/beacon.s, with the time at which this machine's kernel has received it. Run as a program, this file is the
 first process of that namespace.
@@ -20,6 +20,8 @@ from labtext import NETWORK, SWITCH_ADDRESS, address
 BEACON_TYPE = 0x88b5
 BEACON_PERIOD_S = 65536 / 1193182
 SO_TIMESTAMPNS = 35
+WEB_PORT = 8000
+WEB_URL = f"http://{SWITCH_ADDRESS}:{WEB_PORT}/"
 
 
 class Frame(NamedTuple):
@@ -33,10 +35,11 @@ def mac(number: int) -> str:
 
 
 class Switch:
-    """Has the taps tap1 to tap@ports. It ends with this process."""
+    """Has the taps tap1 to tap@ports. It ends with this process. WEB_URL serves the files in @web, and @web_log has the requests."""
 
     def __init__(self, folder: Path, ports: int) -> None:
-        self.folder = folder
+        self.folder, self.web, self.web_log = folder, folder / "web", folder / "web.log"
+        self.web.mkdir()
         self.process = subprocess.Popen(["setpriv", "--pdeathsig", "KILL", "unshare", "--net", "--pid", "--kill-child",
                                          sys.executable, __file__, str(ports)], cwd=folder, stdin=subprocess.DEVNULL, start_new_session=True)
         wait_for((folder / "frames").exists, 60, "the switch starts", 0.05)
@@ -61,8 +64,10 @@ def serve(ports: int) -> None:
         lines += [f"tuntap add tap{number} mode tap", f"link set tap{number} master switch up"]
     subprocess.run(["ip", "-batch", "-"], input="\n".join(lines) + "\n", text=True, check=True)
     subprocess.run(["dnsmasq", "--conf-file=/dev/null", "--pid-file=", "--port=0", "--interface=switch", "--leasefile-ro", "--dhcp-authoritative",
-                    f"--log-facility={Path.cwd()}/dhcp.log", f"--dhcp-range={NETWORK}.0,static",
+                    f"--log-facility={Path.cwd()}/dhcp.log", f"--dhcp-range={NETWORK}.100,{NETWORK}.200", "--no-ping",
                     *(f"--dhcp-host={mac(number)},{address(number)}" for number in numbers)], check=True)
+    with open("web.log", "wb") as log:
+        subprocess.Popen([sys.executable, "-u", "-m", "http.server", "-b", SWITCH_ADDRESS, "-d", "web", str(WEB_PORT)], stdout=log, stderr=log)
     ear = socket.socket(socket.AF_PACKET, socket.SOCK_DGRAM)
     ear.bind(("switch", BEACON_TYPE))
     ear.setsockopt(socket.SOL_SOCKET, SO_TIMESTAMPNS, 1)

@@ -7,7 +7,6 @@ The tests of one release are one story on the same hosts, in the order of this f
 from __future__ import annotations
 
 import itertools
-import json
 import re
 import signal
 import time
@@ -66,7 +65,7 @@ class Story:
         began = time.monotonic()
         said = [self.type(*line) for line in manual() if not line[1].startswith("apt-get")]
         self.hear()
-        self.await_guard()
+        self.site.await_guard()
         self.seconds += time.monotonic() - began
         return said
 
@@ -93,13 +92,6 @@ class Story:
         """How much later than its period the guest's latest frame came."""
         self.hear()
         return 1000 * (max(other.time - one.time for one, other in itertools.pairwise(self.site.switch.frames(since))) - BEACON_PERIOD_S)
-
-    def await_guard(self) -> None:
-        def armed() -> bool:
-            asked = self.site.hosts[0].run("domus guard status --json", PATIENCE_S)        # fails while that agent starts
-            guards = [] if asked.status else [node["guard"] for node in json.loads(asked.out)["result"]["nodes"]]
-            return len(guards) == 3 and all(guard["armed"] and guard["settled"] for guard in guards)
-        wait_for(armed, PATIENCE_S, "not all hosts are guarded", 2)
 
     def figure(self, name: str, value: float, unit: str) -> None:
         """The plain name holds the figure of the release that ran last."""
@@ -130,12 +122,6 @@ def _story(request, told) -> Iterator[Story]:
         print(f"==> {host.name}\n{host.console()[-2000:]}{host.run('journalctl -n 80').out if host.is_on() else 'is off'}")
 
 
-def expect_no_complaint(host: Host) -> None:
-    """In all boots so far. A lease counts only in this boot, since each shutdown ends it."""
-    assert host.sh("systemctl --failed --no-legend; journalctl -q -g 'apparmor=\"DENIED|ordering\\scycle' || :; "
-                   "journalctl -qb -g 'lease\\shas run out' || :") == ""
-
-
 def migrate_after_boot(host: Host, target: Host) -> None:
     """An agent starts before its shares are mounted. Until it sees the pool, the migration is refused; it never fails."""
     def migrated() -> bool:
@@ -157,7 +143,7 @@ def test_the_manual_on_a_vlan(build):
         story.set_up()
         story.host("n1").sh("domus guest stop web1 --now")
         side_by_side(Host.reboot, story.site.hosts)
-        story.await_guard()
+        story.site.await_guard()
         assert [host.sh("ls /sys/class/net/br0/brif").strip() for host in story.site.hosts] == ["eth0.7", "lan", "bond0.7"]
         story.host("n1").sh("domus guest start web1")
         story.hear()
@@ -204,7 +190,7 @@ def test_an_update_from_earlier_packages_touches_no_guest(story):
     since, (owner, other, _) = story.hear(), story.owner_and_others()
     guest = owner.sh(GUEST_PID)
     owner.sh("dpkg -i /opt/earlier/domus_*.deb /opt/earlier/domus-agent_*.deb")
-    story.await_guard()
+    story.site.await_guard()
     began = story.hear()
     other.sh("domus cluster update --dry-run")
     story.figure("update.control_gap_ms", story.gap_ms(began), "ms")
@@ -216,13 +202,13 @@ def test_an_update_from_earlier_packages_touches_no_guest(story):
     assert owner.sh("domus-agentd --version").split()[1] == debroot.version(story.packages["present"])
     running = owner.sh("for unit in agentd guardd; do readlink /proc/$(systemctl show -P MainPID domus-$unit)/exe; done")
     assert running == "/usr/sbin/domus-agentd\n/usr/sbin/domus-guardd\n"       # no file that was "(deleted)"
-    story.await_guard()
+    story.site.await_guard()
 
 
 def test_a_host_sends_its_guest_away_before_it_reboots(story):
     since, (owner, other, _) = story.hear(), story.owner_and_others()
     owner.reboot()
-    story.await_guard()
+    story.site.await_guard()
     assert other.domus("guest show web1")["node"] != owner.name and story.has_run_since(since)
     assert "Failed unmounting" not in owner.console()
     migrate_after_boot(other, owner)
@@ -232,7 +218,7 @@ def test_a_host_sends_its_guest_away_before_it_reboots(story):
 def test_a_host_boots_before_its_nas(story):
     """The bare mount point takes no file, and the share is mounted when the server answers."""
     since, (_, late, other) = story.hear(), story.owner_and_others()
-    nas, boot = story.site.machines[NAS - 1].process, late.boot_id()
+    nas, boot = story.site.nas.process, late.boot_id()
     late.sh("umount -l /srv/domus")
     nas.send_signal(signal.SIGSTOP)
     try:
@@ -244,7 +230,7 @@ def test_a_host_boots_before_its_nas(story):
     finally:
         nas.send_signal(signal.SIGCONT)
     late.up(boot)
-    story.await_guard()
+    story.site.await_guard()
     migrate_after_boot(other, late)
     assert story.has_run_since(since)
 
@@ -258,7 +244,7 @@ def test_an_update_empties_reboots_and_fills_a_host(story):
     other.sh("domus cluster update n3")
     host.up(boot)
     assert story.owner_and_others()[0] is host and story.has_run_since(since)
-    story.await_guard()
+    story.site.await_guard()
 
 
 def test_a_disk_migrates_and_is_backed_up_to_the_nas(story):
@@ -282,7 +268,7 @@ def test_a_disk_migrates_and_is_backed_up_to_the_nas(story):
 
 def test_the_guest_survives_a_host_that_hangs(story):
     since, (owner, other, _) = story.hear(), story.owner_and_others()
-    expect_no_complaint(owner)
+    owner.expect_no_complaint()
     owner.start("sleep 2; echo c >/proc/sysrq-trigger")      # its answer has to get out first
     owner.wait_off(60)
     assert not story.has_run_since(since)
@@ -295,7 +281,7 @@ def test_hosts_leave_and_are_purged(story):
         host.sh("echo 'domus-agent domus-agent/purge-state boolean true' | debconf-set-selections; apt-get purge -y domus-agent domus")
         left = "find /etc /usr/bin /usr/sbin /lib/systemd /var/lib -path '*domus*' ! -name '0-domus-*' ! -name domus.list; grep domus /etc/fstab || :"
         assert host.sh(left) == ""
-        expect_no_complaint(host)
+        host.expect_no_complaint()
 
     since, (owner, other) = story.hear(), story.owner_and_others()
     assert "guests run on this host: web1" in owner.run("apt-get remove -y domus-agent 2>&1", PATIENCE_S).out

@@ -32,7 +32,8 @@ check-install:
 	@packaging/deps.sh install systems
 	+@$(MAKE) -s --no-print-directory all $(LAB_NEEDS) $(B)/guest/beacon
 	@BUILD=$(abspath $(B)) $(PYTHON) -m pytest -q -p no:cacheprovider \
-		--basetemp=$(abspath $(B))/pytest-install $(if $K,-k "$K") tests/lab/real_systems.py tests/lab/real_convert.py tests/lab/real_vlans.py tests/lab/real_hosts.py
+		--basetemp=$(abspath $(B))/pytest-install $(if $K,-k "$K") tests/lab/real_systems.py tests/lab/real_convert.py tests/lab/real_vlans.py \
+		tests/lab/real_readme.py tests/lab/real_hosts.py
 
 # Debian's installer to its end, twice. The host's package source has to serve udebs.
 .PHONY: check-installer
