@@ -6,7 +6,7 @@
 #include "policy/selftest.h"
 #include "runner/runner.h"
 
-#define ANSWER_MS 5000
+#define ANSWER_MS 6000
 
 /* False: the call is answered. */
 static bool is_callers(const struct api *api, struct call *call)

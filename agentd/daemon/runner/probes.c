@@ -14,7 +14,8 @@
 #define EXCHANGES_MAX 8
 #define LOOK_US       (10 * US_PER_MS) /* the probe's own tick */
 #define REPEAT        10               /* looks; a guest that boots loses orders */
-#define LOOKS         40 /* then the caller looks at the guest's state, and asks again */
+/* Then the caller looks at the guest's state, and asks again. An answer between two connections is lost. */
+#define LOOKS         400
 
 struct exchange {
 	struct runner *runner;
@@ -62,7 +63,7 @@ static void look(void *ctx)
 
 	if (has_answer(x)) {
 		wire_put_u64(&answer, x->reader.message);
-	} else if (++x->looks < LOOKS) {
+	} else if (x->fd >= 0 && ++x->looks < LOOKS) {
 		if (x->looks % REPEAT == 0)
 			send_order(x);
 		env_timer(&r->conf.env, &x->look, LOOK_US, look, x);
@@ -84,8 +85,11 @@ static void open_port(struct exchange *x, const char *guest)
 	    STRCPY(address.sun_path, info.serial) < 0)
 		return;
 	x->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (x->fd >= 0 && connect(x->fd, (struct sockaddr *)&address, sizeof(address)) == 0)
-		send_order(x);
+	if (x->fd >= 0 && connect(x->fd, (struct sockaddr *)&address, sizeof(address)) < 0) {
+		close(x->fd);
+		x->fd = -1;
+	}
+	send_order(x);
 }
 
 bool probes_serve(struct runner *r, struct side_caller from, struct wire *question)
