@@ -140,7 +140,9 @@ def test_a_locked_disk_is_waited_for(cluster: Cluster) -> None:
     name = "locked"
     cluster.ask("volume", "create", name, "4M")
     define_with(cluster, name, name)
-    holder = subprocess.Popen(["qemu-io", "-f", "raw", cluster.disk(name)], stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    node = cluster.lab.nodes[-1]
+    holder = subprocess.Popen(node.command("qemu-io", "-f", "raw", f"/srv/domus/{name}.raw"), env=node.environment(),
+                              stdin=subprocess.PIPE, stdout=subprocess.PIPE)
     try:
         holder.stdin.write(b"length\n")
         holder.stdin.flush()
