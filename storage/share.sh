@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2016,SC2154 # inner scripts are quoted; dir.sh sets the variables
+# shellcheck shell=sh disable=SC2016,SC2034,SC2154 # inner scripts are quoted; dir.sh sets and uses the variables
 # SPDX-License-Identifier: Apache-2.0
 # What dir.sh does because its directory $d may lie on a file server.
 
