@@ -101,9 +101,21 @@ static void pass(void *ctx)
 		env_timer(&x->conf.env, &x->recalls.round, ROUND_US, begin_round, x);
 }
 
+static bool has_directory(const struct model *m)
+{
+	struct map_iter it = { 0 };
+	const struct pool *p;
+
+	while ((p = map_next(m->pools, &it)))
+		if (!strcmp(p->backend, "dir"))
+			return true;
+	return false;
+}
+
 void recall_follow(struct exec *x)
 {
-	if (!x->recalls.soon && !x->recalls.running && x->recalls.seen != x->conf.model->index)
+	if (!x->recalls.soon && !x->recalls.running && x->recalls.seen != x->conf.model->index &&
+	    has_directory(x->conf.model))
 		env_timer(&x->conf.env, &x->recalls.soon, SOON_US, pass, x);
 }
 
