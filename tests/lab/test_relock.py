@@ -51,6 +51,10 @@ def test_a_start_passes_the_locks_of_a_host_that_is_proven_off(make_lab):
         holder.stdout.read(len("qemu-io> "))
         n1.fault("none")
         wait_for(lambda: cluster.guest("web").get("image_locks") is False, 60, "the guest does not start without its locks", 0.1)
+        cluster.ask("guest", "stop", "web", "--now")
+        (cluster.lab.folder / "srv/backup").mkdir()
+        cluster.ask("backup", "create", "web", "--to", "/srv/backup")
+        cluster.ask("guest", "start", "web")
         cluster.ask("guest", "migrate", "web")
         wait_for(lambda: cluster.guest("web").get("image_locks") is False, 60, "the guest claims locks that it cannot have", 0.1)
     cluster.node(cluster.guest("web")["node"]).agent("restart")     # it tries at once

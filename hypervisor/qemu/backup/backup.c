@@ -27,7 +27,8 @@ static void begin_manifest(struct keep *k)
 }
 
 /* The arguments by which qemu-img opens a disk. @secret stays empty if it needs none. */
-static void describe(const json_t *disk, struct buf *source, struct buf *secret)
+static void describe(const struct keep *k, const json_t *disk, struct buf *source,
+		     struct buf *secret)
 {
 	struct net_disk net;
 
@@ -36,6 +37,8 @@ static void describe(const json_t *disk, struct buf *source, struct buf *secret)
 		net_disk_options(&net, "secret", source);
 		net_disk_object(&net, "secret", secret);
 	} else {
+		if (HAS(k->order, "stale_locks"))
+			buf_str(source, "file.locking=off,");
 		buf_str(source, "file.filename=");
 		qemu_put_value(source, jsonr_str(disk, "path"));
 	}
@@ -48,7 +51,7 @@ static bool measure(struct keep *k, json_t *disk)
 	json_auto_t *answer = NULL;
 	struct words output;
 
-	describe(disk, &source, &secret);
+	describe(k, disk, &source, &secret);
 	if (!RUN(k, &output, "qemu-img", "measure", "-O", "raw", "--output=json", "--image-opts",
 		 buf_cstr(&source), secret.len ? "--object" : NULL, buf_cstr(&secret)))
 		return false;
@@ -63,7 +66,7 @@ static bool convert(struct keep *k, json_t *disk)
 	int socket = server_start(k, disk);
 	bool good;
 
-	describe(disk, &source, &secret);
+	describe(k, disk, &source, &secret);
 	good = socket >= 0 && fcntl(socket, F_SETFD, 0) == 0 &&
 	       RUN(k, NULL, "qemu-img", "convert", "-n", "--target-is-zero", "-r",
 		   FMT("%uM", (unsigned)jsonr_u64(k->order, "mib_per_s")), "--image-opts",
