@@ -286,7 +286,7 @@ do_touch() {
 
 # What keeps guests from their disks. A directory that is missing or has no mark is do_identify's business.
 do_watch() {
-	said=$(ask -- "$d/." 2>&1) || case $said in
+	said=$(ask_server 2>&1) || case $said in
 	*'Stale file handle') mount_anew && exit 51 || exit 50 ;;
 	*'No such file or directory' | *'Not a directory') exit 0 ;;
 	*) echo "$said" >&2; exit 1 ;;

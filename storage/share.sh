@@ -73,7 +73,9 @@ try_files() {
 	end_trial
 }
 
-is_stale() { case $(ask -- "$d/." 2>&1) in *'Stale file handle') ;; *) false ;; esac; }
+# A client that holds a delegation of the directory answers even ask from its cache, but not the question of space.
+ask_server() { ask -- "$d/." && stat -f -- "$d/."; }
+is_stale() { case $(ask_server 2>&1) in *'Stale file handle') ;; *) false ;; esac; }
 
 # Sets point, source and options of the NFS mount that holds $d, without asking its server.
 find_mount() {
