@@ -65,7 +65,7 @@ check-packages:
 VM_TESTS := tests/lab/vmlab_machines.py tests/lab/vmlab_lvm.py tests/lab/vmlab_reserve.py tests/lab/vmlab_multipath.py tests/lab/vmlab_lockd.py tests/lab/vmlab_cluster.py tests/lab/vmlab_guest.py tests/lab/vmlab_copies.py tests/lab/vmlab_recovery.py tests/lab/vmlab_install.py tests/lab/vmlab_guard.py
 VM_TESTS += tests/lab/vmlab_fastio.py tests/lab/vmlab_vhost.py tests/lab/vmlab_pci.py
 VM_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-audit domus-dm domus-drbd domus-launch domus-relay domus-history domus-keep domus-guardd) $(B)/bin/vmlab-storage $(B)/bin/vmlab-writer \
-	$(B)/guest/vmlinux $(B)/guest/initrd.img $(B)/guest/tally $(B)/guest/virtio_beacon
+	$(B)/guest/vmlinux $(B)/guest/initrd.img $(B)/guest/tally $(B)/guest/virtio_beacon $(B)/share/domus/selftest.raw
 PROGRAMS += vmlab-storage
 vmlab-storage.main := tests/lab/vmlab_storage.c
 vmlab-storage.may := base storage dm
@@ -128,7 +128,7 @@ torture:
 #	make demo-xen			a domU starts, migrates, and survives its host's crash
 #	make bench-xen [RUNS=3]		beside xl
 XEN_PROGRAMS := $(addprefix $(B)/bin/,domus domus-agentd domus-audit domus-dm domus-drbd domus-history domus-keep domus-guardd domus-setup domus-xen domus-xen-hotplug) \
-	$(B)/guest/vmlinux $(B)/guest/domu.img $(B)/guest/stamp
+	$(B)/guest/vmlinux $(B)/guest/domu.img $(B)/guest/stamp $(B)/share/domus/selftest.raw
 .PHONY: xen-image xen-lab check-xen demo-xen bench-xen
 IN_XEN_LAB = BUILD=$(abspath $(B)) VM_PROGRAMS='$(XEN_PROGRAMS)' RUNS=$(RUNS) $(PYTHON) -B
 xen-image:

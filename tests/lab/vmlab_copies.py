@@ -19,7 +19,7 @@ from copieskit import WAIT_S, boot, port, stale, succeeds, wait_good
 from labproc import wait_for
 from labtext import address
 from vmlab import Machine
-from vmlab_product import domus, start_agent
+from vmlab_product import domus, selftest, start_agent
 
 MACHINES = copieskit.MACHINES
 SEED = int(os.environ.get("SEED") or random.randrange(1 << 30))
@@ -141,6 +141,10 @@ def test_import_clone_delete(holders: list[Machine]) -> None:
         domus(first, f"volume delete fast/{volume}")
     for machine in holders:
         assert machine.run("lvs vg0 | grep -c drbd; grep -c cs: /proc/drbd").out.split() == ["0", "0"]
+
+
+def test_the_selftest_passes_on_drbd(holders: list[Machine]) -> None:
+    assert {"write", "migrate"} <= selftest(holders)
 
 
 def test_a_disk_moves_out_and_in(cluster: list[Machine]) -> None:

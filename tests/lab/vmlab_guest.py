@@ -18,7 +18,7 @@ from conftest import FAILED
 from labkit import guest_address, guest_cmdline
 from labproc import wait_for
 from vmlab import Machine
-from vmlab_product import domus, form
+from vmlab_product import domus, form, selftest
 
 MACHINES = {"memory_mib": 768, "lun_mib": (2048,)}
 START_S = 600           # a nested guest boots in two minutes on an idle host
@@ -124,6 +124,10 @@ def test_nodes_find_their_kvm(cluster: list[Machine]) -> None:
     """By themselves, however slowly QEMU starts."""
     for machine in cluster:
         wait_for(lambda: machine.run("grep -qx kvm /run/domus/accel").status == 0, START_S, f"{machine.name} has an accelerator", 1)
+
+
+def test_the_selftest_passes_on_lvm(cluster: list[Machine]) -> None:
+    assert {"start (kvm)", "zero", "migrate", "revert", "clone", "reach"} <= selftest(cluster)
 
 
 def test_a_disk_moves_and_is_cloned(cluster: list[Machine]) -> None:

@@ -16,6 +16,7 @@ DISK = "/dev/disk/by-id/wwn-0x5000c50000000000"
 TOKEN_MS = 10000        # emulated nodes on a busy host answer late
 JOIN_S = 120
 ORDER_S = 600           # an encrypted migration between emulated processors takes two minutes on a busy host
+SELFTEST_S = 3600
 # A bridge for guests takes the card's place; without forward_delay=0 it keeps a new guest waiting for half a minute.
 BRIDGE = """
 modprobe -a bridge tun kvm_amd
@@ -32,6 +33,17 @@ ip addr add "$address" dev br0
 def domus(machine: Machine, words: str) -> dict | list:
     """Runs domus there; it has to succeed."""
     return json.loads(machine.sh(f"/opt/domus {words} --json", ORDER_S))["result"]
+
+
+def selftest(machines: list[Machine]) -> set[str]:
+    """The steps that have passed. None may fail, and nothing may stay."""
+    for machine in machines:
+        machine.sh("mkdir -p /share/domus && cp /opt/selftest.raw /share/domus")       # where an agent in /opt seeks it
+    volumes = domus(machines[0], "volume list")
+    steps = json.loads(machines[0].run("/opt/domus selftest --json", SELFTEST_S).out)["result"]["steps"]
+    assert [step for step in steps if step["result"] not in ("passed", "skipped")] == []
+    assert [volume["name"] for volume in domus(machines[0], "volume list")] == [volume["name"] for volume in volumes]
+    return {step["step"] for step in steps if step["result"] == "passed"}
 
 
 @contextlib.contextmanager

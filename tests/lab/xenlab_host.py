@@ -9,7 +9,7 @@ from clusterkit import keeps
 from guardkit import STILL
 from labproc import wait_for
 from vmlab_guard import GUARDD, order
-from vmlab_product import ORDER_S, domus, start_agent
+from vmlab_product import ORDER_S, domus, selftest, start_agent
 from xenlab import DELAY_S, GUEST_ARGUMENTS, XenLab, define, define_hvm, form, slow_down, stamp, start_by_xl, tell
 
 LEFT = "xl list | sed 1,2d; dmsetup ls | grep domus- ; losetup -a; ls /run/domus/guests"
@@ -91,6 +91,10 @@ def test_hot_changes_and_saved_memory(host):
 def test_setup_turns_the_saving_of_xendomains_off(machines):
     said = machines[0].run("PATH=/opt:$PATH domus setup --dry-run")
     assert 'XENDOMAINS_SAVE=""' in said.out and "MiB for guests" in said.out, said
+
+
+def test_the_selftest_passes_under_xen(machines):
+    assert {"start (xen)", "write", "revert", "clone"} <= selftest(machines)
 
 
 def test_pv_on_a_file(host):
