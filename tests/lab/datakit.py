@@ -76,7 +76,9 @@ class Disks:
         """The copy that a migration has left goes a moment later."""
         found = self.files(volume)
         assert found, f"{volume} has no file"
-        return found[0] if len(found) == 1 else wait_for(lambda: len(found := self.files(volume)) == 1 and found, 30, f"{volume} has several files", 0.05)[0]
+        if len(found) > 1:
+            found = wait_for(lambda: len(now := self.files(volume)) == 1 and now, 30, f"{volume} has several files", 0.05)
+        return found[0]
 
     def read(self, volume: str) -> str:
         return self.images.read(self.file(volume))
