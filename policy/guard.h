@@ -30,6 +30,8 @@ bool guard_is_awaited(const struct model *m, const struct node *n);
 bool guard_has_expired(const struct node *n);
 /* A frozen process of the guest may still hold the locks of its images. */
 bool guard_left_frozen(const struct model *m, const struct guest *g);
+/* A process of the guest that can no longer write, frozen or dead, may still hold them. */
+bool guard_left_locks(const struct model *m, const struct guest *g);
 /* Its owner has reported that its process runs without image locks. */
 bool guard_lacks_locks(const struct guest *g);
 /* 0 if all agents and all armed domus-guardd could follow a change to @profile; else -EBUSY. */

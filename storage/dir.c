@@ -371,8 +371,9 @@ static int run(struct job *j, struct err *ret_err)
 				   .deadline_us = j->cleaning ? 30 * US_PER_S : op_rows[w->op].deadline_us };
 
 	snprintf(size, sizeof(size), "%" PRIu64, w->size);
-	snprintf(how, sizeof(how), "%s%s%s%s%s%s", w->sparse ? "sparse" : "", w->from.thin ? " thin" : "", w->in_use || w->from.in_use ? " in-use" : "",
-		 wipe_words[w->wipe] ? wipe_words[w->wipe] : "", w->remains ? " remains" : "", d->marked_for[0] ? " marked" : "");
+	snprintf(how, sizeof(how), "%s%s%s%s%s%s%s", w->sparse ? "sparse" : "", w->from.thin ? " thin" : "", w->in_use || w->from.in_use ? " in-use" : "",
+		 wipe_words[w->wipe] ? wipe_words[w->wipe] : "", w->remains ? " remains" : "", d->marked_for[0] ? " marked" : "",
+		 w->stale_locks ? " stale-locks" : "");
 	if (w->stamp_us)
 		snprintf(stamp, sizeof(stamp), "%" PRIu64 ".%06" PRIu64 "000", w->stamp_us / US_PER_S, w->stamp_us % US_PER_S);
 	snprintf(rate, sizeof(rate), "%.0u", w->from.mib_per_s);

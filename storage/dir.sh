@@ -41,7 +41,7 @@ seek() {
 	done
 	return 1
 }
-find_it() { seek "$1" "$2" || exit 41; }
+find_it() { seek "$1" "$2" || exit 41; name_image "$f"; }
 
 # The name $1 is free.
 is_free() {
@@ -55,11 +55,12 @@ number() { od -An -tu8 --endian=big -j"$2" -N8 -- "$1" | tr -d ' '; }
 
 # Makes the file t of $1, whose format is $2: of the same blocks where the file system can do that, and neither
 # snapshots nor the need for a base would come along; $3 are more options for qemu-img. Holes stay holes.
-is_plain() { [ "$2" = raw ] || { [ -z "$(qemu-img snapshot -l -- "$1")" ] && [ "$(number "$1" 8)" = 0 ]; }; }
+is_plain() { [ "$2" = raw ] || { [ -z "$(qemu-img snapshot -l -- "$img")" ] && [ "$(number "$1" 8)" = 0 ]; }; }
 copy() {
+	name_image "$1"
 	[ "$2$3" = "$format" ] && is_plain "$1" "$2" && cp --reflink=always -- "$1" "$t" 2>/dev/null && return
 	# shellcheck disable=SC2086 # options and their values, or nothing
-	: >"$t" && write_out "$t" qemu-img convert -p ${object:+--object "$object"} -f "$2" -O "$format" $3 -- "$1" "$t"
+	: >"$t" && write_out "$t" qemu-img convert -p ${object:+--object "$object"} -f "$2" -O "$format" $3 -- "$img" "$t"
 }
 
 # A script of an agent that has died goes on, and may come to its end when the volume is in use again: nothing
@@ -155,10 +156,11 @@ do_resize() {
 	find_it "$v" "$kind"
 	if [ "$e" = qcow2 ]; then
 		! is in-use || exit 0
+		take_turn
 		is sparse && space=off || space=falloc
 		now=$(number "$f" 24)
 		[ "$now" -le "$size" ] || exit 44
-		[ "$now" -eq "$size" ] || qemu-img resize -q -f qcow2 --preallocation="$space" -- "$f" "$size" || exit 1
+		[ "$now" -eq "$size" ] || qemu-img resize -q -f qcow2 --preallocation="$space" -- "$img" "$size" || exit 1
 	else
 		now=$(size_of "$f") || exit 1
 		[ "$now" -le "$size" ] || exit 44
@@ -201,8 +203,9 @@ do_snapshot() {
 		copy "$f" raw && sync -- "$t" && mv -fT -- "$t" "$d/$v@$name.raw" && sync -- "$d" || exit 1
 	else
 		! is in-use || exit 0
+		take_turn
 		drop
-		qemu-img snapshot -q -c "s-$name" -- "$f" && sync -- "$f" || exit 1
+		qemu-img snapshot -q -c "s-$name" -- "$img" && sync -- "$f" || exit 1
 	fi
 }
 
@@ -218,7 +221,7 @@ do_snapshot_remove() {
 	find_place
 	find_it "$v" "$kind"
 	if [ "$e" = raw ]; then rm -f -- "$d/$v@$name.raw" "$p" && sync -- "$d" || exit 1
-	elif ! is in-use; then drop; sync -- "$f"
+	elif ! is in-use; then take_turn; drop; sync -- "$f"
 	fi
 }
 
@@ -230,7 +233,8 @@ do_revert() {
 		[ -f "$d/$v@$name.raw" ] || exit 45
 		copy "$d/$v@$name.raw" raw && sync -- "$t" && mv -fT -- "$t" "$f" && sync -- "$d" || exit 1
 	else
-		qemu-img snapshot -q -a "s-$name" -- "$f" && sync -- "$f" || exit 1
+		take_turn
+		qemu-img snapshot -q -a "s-$name" -- "$img" && sync -- "$f" || exit 1
 	fi
 }
 

@@ -35,7 +35,7 @@ enum dir_arg {
 	ARG_NAME,   /* the new one, or the snapshot's */
 	ARG_FROM,   /* the volume that is copied, or "" */
 	ARG_AT,     /* the snapshot of it */
-	ARG_HOW,    /* words: sparse thin zero in-use */
+	ARG_HOW,    /* words: sparse thin zero in-use remains marked stale-locks */
 	ARG_FILE,   /* an image that is made, or a volume of another pool; or what the folder is to say of itself */
 	ARG_OBJECT, /* what that takes: see tool_file.h */
 	ARG_STORED, /* the volume's own format: "raw", "qcow2"; "": not known */

@@ -100,5 +100,20 @@ mount_anew() (
 	[ -f "$trial$inside/@POOL_MARK@" ] && umount -c -l -- "$point" && mount --bind -- $trial "$point"
 )
 
+# Sets img, the name by which qemu-img opens $1: without locks, if the server may keep those of a lost node.
+name_image() {
+	img=$1
+	is stale-locks && [ -f "$1" ] || return 0
+	img='json:{"file.locking":"off","file.filename":"'$(printf %s "$1" | sed 's/["\\]/\\&/g')'"}'
+}
+
+# Before qemu-img changes a file in place. One that a dead agent has left at work may hold no lock on that file.
+take_turn() {
+	turn=/run/domus-unlocked.lock
+	if is stale-locks; then mode=-x; elif [ -e $turn ]; then mode=-s; else return 0; fi
+	umask 077
+	exec 9>>$turn && flock $mode 9 || exit 1
+}
+
 # Setting a time is the least that a server cannot do while it takes no writes. It also recalls other clients' delegations.
 try_write() { touch -c -h -a -- "$@"; }

@@ -208,7 +208,7 @@ Each node tries the directory every 30 s. *domus status* and the events name wha
 
 QEMU locks the files that it has open. A file server keeps a lost node's locks: NFS 4 until that node's lease expires, by default after 90 s, and NFS 3 until the node is back.
 
-After a fence device's proof, the node's reboot or its guard's expiry, a guest that meets such locks starts without its own, and takes them once they are free. *domus guest show* and *domus check* report that meanwhile. Its backups pass such locks too; snapshots, reverts and copies of its stopped disks wait for them.
+After a fence device's proof, the node's reboot or its guard's expiry, a guest that meets such locks starts without its own, and takes them once they are free. *domus guest show* and *domus check* report that meanwhile. Backups, snapshots and copies of its disks pass them too.
 After *domus node confirm-off* the guest waits for the locks, as *domus why* shows: they are the last defence if that node still runs.
 
 # LVM POOLS (lvm)

@@ -135,6 +135,7 @@ struct storage_work {
 	char stored[8]; /* as in a ticket */
 	/* a guest of this node has it open (RESIZE, SNAPSHOT, SNAPSHOT_COPIED, SNAPSHOT_REMOVE), and its hypervisor does its part afterwards */
 	bool in_use;
+	bool stale_locks; /* a lost node that can no longer write may hold locks on it, or on its source: tools take none */
 	uint64_t size;  /* bytes; of an image's copy 0: as large as that is */
 	char format[8]; /* "raw", "qcow2"; "": raw. Of an image also others, see image.h */
 	bool sparse;    /* space is taken when it is written to */

@@ -59,7 +59,7 @@ void tool_file_of_disk(const struct net_disk *d, struct tool_file *ret)
 	finish_name(&w, &name, ret);
 }
 
-void tool_file_sized(const char *path, const char *format, uint64_t size, struct tool_file *ret)
+void tool_file_sized(const char *path, const char *format, uint64_t size, bool unlocked, struct tool_file *ret)
 {
 	_cleanup_(buf_free) struct buf name = { 0 }, object = { 0 };
 	bool raw = !strcmp(format, "raw");
@@ -78,6 +78,8 @@ void tool_file_sized(const char *path, const char *format, uint64_t size, struct
 		if (!raw)
 			jsonw_kv_str(&w, "file.driver", format);
 		jsonw_kv_str(&w, raw ? "file.filename" : "file.file.filename", path);
+		if (unlocked)
+			jsonw_kv_str(&w, raw ? "file.locking" : "file.file.locking", "off");
 	}
 	finish_name(&w, &name, ret);
 }

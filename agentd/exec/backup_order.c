@@ -5,6 +5,7 @@
 #include "policy/backup.h"
 #include "policy/backup_job.h"
 #include "policy/configuration.h"
+#include "policy/guard.h"
 #include "policy/lang/lang.h"
 #include "policy/repository.h"
 #include "policy/text.h"
@@ -120,7 +121,7 @@ void backup_order(const struct exec *x, const struct guest *g, const struct gues
 	/* An earlier agent would delete the base of such a backup. */
 	jsonw_kv_bool(&w, "may_compare", m->level >= 9);
 	jsonw_kv_bool(&w, "freeze", guest_wants_freeze(g));
-	jsonw_kv_bool(&w, "stale_locks", g->stale_locks);
+	jsonw_kv_bool(&w, "stale_locks", guard_left_locks(m, g));
 	jsonw_key(&w, "manifest");
 	jsonw_object(&w);
 	jsonw_kv_str(&w, "guest", g->name);

@@ -4,6 +4,8 @@
  * All of it can be begun again from the start: by a later agent here, or by another node. */
 #include "exec_priv.h"
 
+#include "policy/guard.h"
+
 #include <string.h>
 
 #define PROGRESS_US US_PER_S	/* it is told no more often: each word is an entry of the ledger */
@@ -220,6 +222,13 @@ static bool unmaps_left(struct job *j, const struct volume *v)
 	return job_begin(j, storage_unmap(j->x->conf.storage, &t, job_called, j, &err), &err);
 }
 
+static bool has_stale_locks(const struct model *m, const struct volume *v)
+{
+	const struct guest *g = v && !v->shared ? model_volume_user(m, v->pool, v->name) : NULL;
+
+	return g && guard_left_locks(m, g);
+}
+
 /* True when the storage is at it, or will be asked again. */
 static bool begin_work(struct job *j, const struct volume *v, bool in_use)
 {
@@ -241,6 +250,7 @@ static bool begin_work(struct job *j, const struct volume *v, bool in_use)
 	row_of(j)->describe(v, v->task, &w);
 	w.from.in_use = j->op.kind == OP_VOLUME_CREATE && j->with_guest;
 	w.copy = keeper_copy(j->x, v);
+	w.stale_locks = has_stale_locks(j->x->conf.model, volume_source(j->x->conf.model, v) ?: v);
 	if (j->paths.n)
 		STRCPY(w.from.path, j->paths.v[0]);
 	if (volume_source(j->x->conf.model, v))

@@ -23,8 +23,7 @@ static void try_locks(struct exec *x, const struct guest *g, struct local *l)
 	spec_complete(spec);
 	machine_keep_reserved(x, spec);
 	x->conf.driver.ops->relock(x->conf.driver.drv, l->domain, spec,
-				   guard_left_frozen(x->conf.model, g) || g->stale_locks ? RARE_US
-											 : SOON_US);
+				   guard_left_locks(x->conf.model, g) ? RARE_US : SOON_US);
 }
 
 static void report_locks(struct exec *x, const struct local *l, bool held)

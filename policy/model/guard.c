@@ -125,6 +125,11 @@ bool guard_left_frozen(const struct model *m, const struct guest *g)
 	return n && guard_has_expired(n);
 }
 
+bool guard_left_locks(const struct model *m, const struct guest *g)
+{
+	return g->stale_locks || guard_left_frozen(m, g);
+}
+
 bool guard_lacks_locks(const struct guest *g)
 {
 	return g->owner.node && g->unlocked && g->unlocked == g->owner.epoch;

@@ -238,7 +238,8 @@ static void draft(struct job *j)
 	struct tool_file from = { 0 };
 
 	if (j->work.from.path[0])
-		tool_file_sized(j->work.from.path, j->work.from.format, j->work.size, &from);
+		tool_file_sized(j->work.from.path, j->work.from.format, j->work.size,
+				j->work.stale_locks, &from);
 	j->work.size = (j->work.size + BLOCK - 1) / BLOCK * BLOCK;
 	moves_on(j, &(struct storage_progress){ 0 });
 	run(j, "draft", from.name, from.object, j->image ? write_image : seal);

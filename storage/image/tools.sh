@@ -1,12 +1,12 @@
 # shellcheck shell=sh disable=SC2154 # the caller sets the variables
 # SPDX-License-Identifier: Apache-2.0
 # What several backends do with an image of theirs. $f is its path, $e its format, and $object what tool_file.h
-# says.
+# says. If $img is set, qemu-img gets that name.
 
 # drop: the snapshot $name of a qcow2 goes, or was gone. They are called "s-NAME", since a bare number would be
 # taken for qemu-img's own.
 drop() {
-	said=$(qemu-img snapshot -q -d "s-$name" -- "$f" 2>&1) && return
+	said=$(qemu-img snapshot -q -d "s-$name" -- "${img:-$f}" 2>&1) && return
 	case $said in *'not found'*|*'does not exist'*) ;; *) echo "$said" >&2; exit 1 ;; esac
 }
 
@@ -46,7 +46,7 @@ export_image() {
 		echo "Domus writes no .${name##*.}: end the name in .qcow2, .vmdk, .vhd, .vhdx, .vdi or .raw" >&2; exit 1 ;;
 	*) format=raw ;;
 	esac
-	: >"$t" && write_out "$t" qemu-img convert -p ${object:+--object "$object"} -f "$e" -O "$format" -- "$f" "$t" || exit 1
+	: >"$t" && write_out "$t" qemu-img convert -p ${object:+--object "$object"} -f "$e" -O "$format" -- "${img:-$f}" "$t" || exit 1
 	if [ -n "$pack" ]; then $pack -c <"$t" >"$t.packed" && mv -fT -- "$t.packed" "$t" || exit 1; fi
 	sync -- "$t" && ln -T -- "$t" "$file" || exit 1
 }

@@ -47,7 +47,7 @@ static void source_of(const struct lvm_job *j, struct source *ret)
 		snprintf(ret->kept, sizeof(ret->kept), "snapshot.name=s-%s", from->snapshot);
 		return;
 	}
-	tool_file_sized(from->path[0] ? from->path : link, ret->format, j->work.size, &ret->file);
+	tool_file_sized(from->path[0] ? from->path : link, ret->format, j->work.size, j->work.stale_locks, &ret->file);
 	ret->format = "raw";
 }
 

@@ -11,7 +11,7 @@ import pytest
 
 from clusterkit import Cluster
 from conftest import numbers
-from datakit import bare_guest
+from datakit import Images, bare_guest
 from guardkit import guarded
 from labkit import Lab, wait_for
 from shellkit import Shell
@@ -60,6 +60,30 @@ def test_a_start_passes_the_locks_of_a_host_that_is_proven_off(make_lab):
     cluster.node(cluster.guest("web")["node"]).agent("restart")     # it tries at once
     wait_for(lambda: "image_locks" not in cluster.guest("web"), 60, "the guest does not take its locks", 0.1)
     assert is_locked(image)
+
+
+@pytest.mark.parametrize("form", ["raw", "qcow2"])
+def test_work_on_a_stopped_disk_passes_those_locks_too(make_lab, form):
+    cluster = Cluster(make_lab(3))
+    cluster.form()
+    srv, disks = cluster.lab.folder / "srv", Images(cluster.lab.folder)
+    (srv / 'a "b\\').mkdir()
+    cluster.ask("pool", "create", "odd", '/srv/a "b\\')
+    cluster.ask("volume", "create", "odd/web", "1M", "--format", form)
+    n1, image = cluster.node("n1"), srv / f'a "b\\/web.{form}'
+    disks.write(image, "kept")
+    cluster.ask("guest", "create", "-", "--on", "n1", stdin=bare_guest("web", "odd/web"))
+    n1.fault("fail")
+    n1.crash()
+    with subprocess.Popen(["qemu-io", "-f", form, image], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as holder:
+        holder.stdout.read(len("qemu-io> "))
+        n1.fault("none")
+        wait_for(lambda: cluster.guest("web").get("image_locks") is False, 60, "the guest does not start without its locks", 0.1)
+        for words in ("guest stop web --now", "snapshot create web one", "volume resize odd/web 2M", "volume clone odd/web odd/near",
+                      "volume clone odd/web default/far", "image export odd/web /srv/out.raw", "snapshot revert web one", "snapshot delete web one"):
+            cluster.ask(*words.split())
+    copies = [image, *image.parent.glob("near.*"), *srv.glob("domus/far.*"), srv / "out.raw"]
+    assert [disks.read(file) for file in copies] == ["kept"] * 4
 
 
 def test_the_locks_come_back_and_the_disks_work_as_before(cluster):
