@@ -618,7 +618,8 @@ EVENT(SNAPSHOT_REVERTED, "snapshot.reverted", INFO, "reverted {pool}/{volume} to
       "pool", "volume", "snapshot")
 EVENT(SNAPSHOT_REVERT_FAILED, "snapshot.revert-failed", ERROR,
       "could not revert {pool}/{volume}: {error}", "pool", "volume", "error")
-EVENT(GUEST_REVERTED, "guest.reverted", INFO, "reverted to snapshot \"{snapshot}\"", "snapshot")
+EVENT(GUEST_REVERTED, "guest.reverted", INFO, "is being reverted to snapshot \"{snapshot}\"",
+      "snapshot")
 
 /* Causes: of fencing, and of a guest's wait for it */
 EVENT(CAUSE_ERROR, "cause.error", NONE, "{error}", "error")
