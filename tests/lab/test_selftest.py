@@ -138,6 +138,20 @@ def test_one_node_cannot_write_to_the_repository(site):
     assert f"mounts {REPOSITORY}" in errors
 
 
+def test_a_missing_repository_is_not_waited_for(site):
+    place, away = site.lab.folder / "srv/backup", site.lab.folder / "srv/away"
+    place.rename(away)
+    try:
+        wait_for(lambda: len(site.ask("repository", "list")[0]["missing_on"]) == 3, 120, "a node still sees the repository")
+        status, result, _ = selftest(site)
+        assert not open_tasks(site)
+    finally:
+        away.rename(place)
+    assert status == 1 and {row["why"] for row in result["steps"] if row["result"] == "failed"} == {
+        f"repository nas is missing on {node}" for node in NODES}
+    wait_for(lambda: len(site.ask("repository", "list")[0]["seen_by"]) == 3, 120, "a node does not see the repository")
+
+
 def test_a_node_whose_qemu_fails_shows_that_error(site):
     """The cluster then starts the guest on another node, which is not what a person needs to know."""
     n2, script = site.node("n2"), site.lab.folder / "srv/broken-qemu"

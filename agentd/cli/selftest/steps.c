@@ -98,10 +98,16 @@ static int clone_guest(struct round *, struct probe *p)
 /* @option may be NULL. */
 static int create_backup(struct round *r, struct probe *p, const char *option)
 {
-	int ret = probe_write(p)
-			  ?: DOMUS(p->test, "backup", "create", p->name.text, "--to",
-				   cli_str(r->repository, "name"), option);
+	const char *repository = cli_str(r->repository, "name"), *node = cli_str(p->node, "name");
+	int ret;
 
+	/* After a try the cluster would wait for the repository, to remove what that has left. */
+	if (names_have(json_object_get(r->repository, "missing_on"), node))
+		return cli_error(&p->test->quiet, 1, "repository %s is missing on %s", repository,
+				 node);
+	ret = probe_write(p)
+		      ?: DOMUS(p->test, "backup", "create", p->name.text, "--to", repository,
+			       option);
 	r->kept = p->data;
 	return ret ?: probe_check(p);
 }

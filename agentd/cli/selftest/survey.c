@@ -172,7 +172,7 @@ void survey_tell_absent(struct selftest *t)
 		step_end(t, step,
 			 cli_error(&t->quiet, 1, "%s %s", name,
 				   is_online ? "reaches no pool in which Domus can create a volume"
-					     : SAY("is ", state)));
+					     : SAY("was ", state, " before the test began")));
 	}
 }
 
