@@ -5,7 +5,10 @@ from __future__ import annotations
 
 import json
 import subprocess
+from contextlib import contextmanager
+from fnmatch import fnmatchcase
 from pathlib import Path
+from typing import Iterator
 
 from clusterkit import Cluster
 from labkit import wait_for
@@ -20,10 +23,19 @@ class Images:
     def __init__(self, scratch: Path) -> None:
         self.scratch = scratch / "marker.raw"
         self.known: dict[Path, tuple[tuple, dict]] = {}
+        self.states: dict[Path, tuple] = {}     # see Disks.surveyed
+
+    def exists(self, path: Path) -> bool:
+        return path in self.states if self.states else path.exists()
+
+    def glob(self, directory: Path, pattern: str) -> list[Path]:
+        if not self.states:
+            return list(directory.glob(pattern))
+        top, depth = f"{directory}/", len(directory.parts) + pattern.count("/") + 1
+        return [path for path in self.states if len(path.parts) == depth and fnmatchcase(str(path), top + pattern)]
 
     def cache(self, file: Path) -> dict:
-        stat = file.stat()
-        state = (stat.st_ino, stat.st_mtime_ns, stat.st_ctime_ns, stat.st_size)
+        state = self.states.get(file) or ((stat := file.stat()).st_ino, stat.st_mtime_ns, stat.st_ctime_ns, stat.st_size)
         if self.known.get(file, (None,))[0] != state:
             self.known[file] = (state, {})
         return self.known[file][1]
@@ -64,19 +76,31 @@ class Disks:
         self.cluster.ask("pool", "create", "own", OWN)
         wait_for(lambda: len(self.cluster.ask("pool", "show", "own")["sites"]) == len(self.cluster.lab.nodes), 40, "not all nodes see the pool", 0.1)
 
+    @contextmanager
+    def surveyed(self) -> Iterator[None]:
+        """For checks that change nothing. A lab's kernels are slow to answer, so each lists all its files once."""
+        lab = self.cluster.lab
+        places = [(lab.nas, "/srv", lab.folder / "srv"), *((node, OWN, node.folder / "lib/own") for node in lab.nodes)] if lab.nas else []
+        self.images.states = {view / name: state for place, top, view in places for name, state in place.kernel.call("survey", top).items()}
+        try:
+            yield
+        finally:
+            self.images.states = {}
+
     def directories(self, pool: str) -> list[Path]:
         lab = self.cluster.lab
         return [node.folder / "lib/own" for node in lab.nodes] if pool == "own" else [lab.folder / "srv/domus"]
 
     def files(self, volume: str) -> list[Path]:
         pool, name = volume.split("/") if "/" in volume else ("default", volume)
-        return [file for directory in self.directories(pool) for kind in ("raw", "qcow2") if (file := directory / f"{name}.{kind}").exists()]
+        return [file for directory in self.directories(pool) for kind in ("raw", "qcow2") if self.images.exists(file := directory / f"{name}.{kind}")]
 
     def file(self, volume: str) -> Path:
         """The copy that a migration has left goes a moment later."""
         found = self.files(volume)
         assert found, f"{volume} has no file"
         if len(found) > 1:
+            self.images.states = {}
             found = wait_for(lambda: len(now := self.files(volume)) == 1 and now, 30, f"{volume} has several files", 0.05)
         return found[0]
 

@@ -21,6 +21,7 @@ from hypothesis.stateful import RuleBasedStateMachine, rule, run_state_machine_a
 from clusterkit import Cluster
 from datakit import EMPTY, Disks, age_backups, bare_guest, end_chains, volumes_of
 from labkit import DomusFailed, domus, wait_for
+from labproc import patient
 from taskkit import await_none, begin, strike
 
 NAMES = ("web", "db", "mail", "files", "print", "wiki")
@@ -134,13 +135,15 @@ class Operator:
     def expect(self, name: str, markers: list[str]) -> None:
         """The guest has to see these from now on. What it no longer sees must stay in some volume."""
         self.await_rest()
-        now, before = self.fetch(name), self.guests.get(name)
+        with self.disks.surveyed():
+            now, before = self.fetch(name), self.guests.get(name)
+            apart = self.held_apart(name, now)
         if now.markers != markers:
             raise Lost(f"{name} sees {now.markers}, not {markers}")
         if before:
             self.loose |= set(before.markers)
             now.snapshots = before.snapshots
-        self.loose -= {EMPTY, *markers} - self.held_apart(name, now)
+        self.loose -= {EMPTY, *markers} - apart
         self.loose.discard(EMPTY)
         self.guests[name] = now
 
@@ -152,9 +155,11 @@ class Operator:
         return [name for name, v in self.volumes.items() if v["state"] == "ready" and not v["guest"] and not v.get("templates")]
 
     def new_backups(self) -> None:
-        for path in self.place.glob("*/*[0-9]/backup.json"):
-            manifest = json.loads(path.read_text())
-            if manifest["id"] not in self.backups:
+        with self.disks.surveyed():
+            paths = self.disks.images.glob(self.place, "*/*[0-9]/backup.json")
+        for path in paths:
+            if path.parent.name not in self.backups:
+                manifest = json.loads(path.read_text())
                 self.backups[manifest["id"]] = Backup(manifest["guest"], manifest["definition"]["uuid"], list(self.guests[manifest["guest"]].markers),
                                                       manifest["scheduled"], manifest["time_us"], manifest["full"])
                 self.compare_backup(path.parent, manifest)
@@ -184,6 +189,11 @@ class Operator:
 
     def nothing_is_lost(self) -> None:
         self.await_rest()
+        with self.disks.surveyed():
+            self.check_volumes()
+            self.check_backups()
+
+    def check_volumes(self) -> None:
         for name, guest in self.guests.items():
             attached = {volume for volume, v in self.volumes.items() if v["guest"] == name}
             if attached != set(guest.volumes) or not all(map(self.disks.files, attached)):
@@ -194,26 +204,26 @@ class Operator:
         ready = [name for name, v in self.volumes.items() if v["state"] == "ready" and self.disks.files(name)]
         if missing := (self.loose | set(self.template)) - {EMPTY, *map(self.disks.read, ready)}:
             raise Lost(f"no volume holds {missing}")
-        self.check_backups()
 
     def check_snapshots(self, guest: Guest) -> None:
         directories, images = self.disks.directories("default") + self.disks.directories("own"), self.disks.images
         for name, parts in guest.snapshots.items():
-            found = {images.read(file) for directory in directories for file in directory.glob(f"*@{name}.raw")}
-            found |= {images.read(file, f"s-{name}") for directory in directories for file in directory.glob("*.qcow2")
+            found = {images.read(file) for directory in directories for file in images.glob(directory, f"*@{name}.raw")}
+            found |= {images.read(file, f"s-{name}") for directory in directories for file in images.glob(directory, "*.qcow2")
                       if f"s-{name}" in images.snapshots(file)}
             if missing := set(parts.values()) - found:
                 raise Lost(f"snapshot {name} has lost {missing}")
 
     def check_backups(self) -> None:
+        images = self.disks.images
         for key, backup in list(self.backups.items()):
             directory = self.place / backup.directory / key
-            if not directory.exists() and self.may_expire(key):
+            if not images.exists(directory) and self.may_expire(key):
                 self.tally.done["expired"] += 1
                 del self.backups[key]
-            elif not directory.exists():
+            elif not images.exists(directory):
                 raise Lost(f"backup {key} of {backup.directory} is gone")
-            elif sorted(map(self.disks.images.read, directory.glob("disk*.qcow2"))) != sorted(backup.markers):
+            elif sorted(map(images.read, images.glob(directory, "disk*.qcow2"))) != sorted(backup.markers):
                 raise Lost(f"backup {key} of {backup.directory} does not hold {backup.markers}")
 
     # ---- guests and disks ----
@@ -405,7 +415,7 @@ class Operator:
         def outcome():
             state = self.ask("guest", "show", name)["backups"]
             return not state["wanted"] and (state["fulfilled"] > order["index"] or state["retry_us"]) and state
-        failed = wait_for(outcome, 90, "the schedule makes no backup", 0.05)["retry_us"]
+        failed = wait_for(outcome, 90, "the schedule makes no backup", patient(0.05))["retry_us"]
         self.new_backups()
         return not failed
 

@@ -106,6 +106,17 @@ def lstat(path: str) -> dict[str, int]:
     return {**{name: getattr(found, name) for name in STAT}, **{f"st_{kind}time": getattr(found, f"st_{kind}time_ns") for kind in "amc"}}
 
 
+def survey(top: str) -> dict[str, tuple[int, int, int, int]]:
+    """Inode, times and size of all that lies below a directory."""
+    found = {}
+    for directory, folders, files in os.walk(top):
+        for path in (f"{directory}/{name}" for name in folders + files):
+            with contextlib.suppress(FileNotFoundError):
+                state = os.lstat(path)
+                found[path[len(top) + 1:]] = (state.st_ino, state.st_mtime_ns, state.st_ctime_ns, state.st_size)
+    return found
+
+
 def with_file(path: str, flags: int, work, mode: int = 0):
     """The file is opened for each call, so that labview.py keeps no state across a reboot."""
     fd = os.open(path, flags, mode)
@@ -129,7 +140,7 @@ STREAMS = {"run": run, "connect": connect}
 CALLS = {
     **labproc.ANYWHERE, **{name: getattr(os, name) for name in (
         "getpid", "listdir", "readlink", "mkdir", "rmdir", "unlink", "rename", "link", "symlink", "chmod", "lchown", "truncate", "sync")},
-    "ask_agent": ask_agent, "start": start, "processes": processes, "lstat": lstat, "time": time.time,
+    "ask_agent": ask_agent, "start": start, "processes": processes, "lstat": lstat, "survey": survey, "time": time.time,
     "set_time": lambda seconds: time.clock_settime(time.CLOCK_REALTIME, time.time() + seconds),
     "statvfs": lambda path: {name: getattr(os.statvfs(path), name) for name in STATVFS},
     "utime": lambda path, times: os.utime(path, ns=times, follow_symlinks=False) if times else os.utime(path, follow_symlinks=False),
