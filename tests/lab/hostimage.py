@@ -23,7 +23,7 @@ rm -rf /{debroot.NO_DAEMONS} /etc/apt/sources.list /etc/apt/sources.list.d/* /va
 : >/etc/resolv.conf
 """
 # The second disk says what kind of host this one is, so that a change to that needs no new image.
-INIT = "#!/bin/sh\nmount -t proc proc /proc\nmount -o ro /dev/vdb /opt\n. /opt/boot\nexec /lib/systemd/systemd\n"
+INIT = "#!/bin/sh\nmount -t proc proc /proc\nmount -o ro ${files:-/dev/vdb} /opt\n. /opt/boot\nexec /lib/systemd/systemd\n"
 DISK_SIZE = "8G"
 INSTALLED = ("Package: domus\n", "Package: domus-agent\n", "Package: domus-web\n")
 

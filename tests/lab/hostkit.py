@@ -47,7 +47,7 @@ MASKED = ("systemd-binfmt.service proc-sys-fs-binfmt_misc.automount modprobe@.se
 # The image's init runs this. The NFS server needs no systemd, and is up sooner without.
 BOOT = f"""
 if [ "$vmlab" = n{NAS} ]; then
-	mount -t sysfs sys /sys; mount -t tmpfs run /run
+	mountpoint -q /sys || {{ mount -t sysfs sys /sys; mount -t tmpfs run /run; }}
 	modprobe -a virtio_net virtio_console nfsd 8021q; mount -t nfsd nfsd /proc/fs/nfsd
 	ip link set lo up; ip link set eth0 up; ip link add link eth0 name tagged up type vlan id {VLAN}
 	ip address add {address(NAS)}/24 dev $wire
@@ -55,7 +55,7 @@ if [ "$vmlab" = n{NAS} ]; then
 		mkdir -p $share; echo "$share {NETWORK}.0/24(rw,no_root_squash,no_subtree_check)"
 	done >/etc/exports
 	exportfs -r; rpc.mountd -N 3; nfsdcld; rpc.nfsd -N 3 -G 10 && echo "VMLAB-UP $vmlab"
-	exec qemu-ga --path /dev/vport* --statedir /run --retry-path
+	exec qemu-ga ${{line:---path /dev/vport*}} --statedir /run --retry-path
 fi
 if [ ! -e /root/beacon.raw ]; then
 	cp -r /opt/$vmlab/. /
@@ -136,11 +136,14 @@ class Host(Machine):
 
 
 class Site(VmLab):
-    """@repositories: the folders of packages, by the names under which hosts find them in /opt. apt knows "present". @vlan: all is tagged."""
+    """@repositories: the folders of packages, by the names under which hosts find them in /opt. apt knows "present". @vlan: all is tagged.
+
+    @board: a script that each computer runs first when it boots.
+    """
 
     machine = Host
 
-    def __init__(self, build: Path, suite: str, repositories: dict[str, Path], vlan: bool = False, memory_mib: int = 768) -> None:
+    def __init__(self, build: Path, suite: str, repositories: dict[str, Path], vlan: bool = False, memory_mib: int = 768, board: str = "") -> None:
         super().__init__(build, suite, lun_mib=(), memory_mib=memory_mib, cpu=HARDWARE_CPU,
                          image=hostimage.get(build, suite, list(repositories.values())))
         self.nic_options = NIC_OPTIONS[suite]
@@ -156,7 +159,7 @@ class Site(VmLab):
                 (files / f"n{number}" / path).parent.mkdir(parents=True, exist_ok=True)
                 (files / f"n{number}" / path).write_text(text)
             (files / f"n{number}/root/beacon.raw").write_bytes((build / "guest/beacon").read_bytes().ljust(1 << 20, b"\0"))
-        (files / "boot").write_text(f"wire={'tagged' if vlan else 'eth0'}{BOOT}")
+        (files / "boot").write_text(f"wire={'tagged' if vlan else 'eth0'}{board}{BOOT}")
         run("mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", files, self.programs, "128M")
         self.switch = Switch(self.folder, NAS)
 

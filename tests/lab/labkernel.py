@@ -125,12 +125,8 @@ class Kernel:
         (folder / "fence").chmod(0o755)
         self.outside("env", "-C", str(folder), "socat", f"UNIX-LISTEN:{SOCKET},fork,unlink-early,backlog=128", f"TCP:{INSIDE}:{PORT},nodelay")
         self.outside("env", "-C", str(folder), "socat", "-t", "3600", f"TCP-LISTEN:{PORT},bind={OUTSIDE},fork", "EXEC:./fence")
-        # Each system call switches between two processes, which is several times faster on one CPU.
-        # n1 takes most commands, so it shares its CPU with no other kernel.
-        first, *others = sorted(os.sched_getaffinity(0))
-        cpu = others[number % len(others)] if others and number > 1 else first
         uml = labuml.get(lab.build, lab.config["kernel"])
-        self.outside("env", "-C", str(folder), "sh", "-c", OFF_AT_ITS_END, self.place.name, "taskset", "-c", str(cpu),
+        self.outside("env", "-C", str(folder), "sh", "-c", OFF_AT_ITS_END, self.place.name, *labuml.on_one_cpu(number),
                      *uml.command, f"mem={MEMORY_MIB}M", f"ubd0={DISK}", "uml_dir=uml", "umid=kernel",
                      "rootfstype=hostfs", "rw", "con=null", "con0=null,fd:1", "quiet", "ipv6.disable=1",
                      f"vec0:transport=tap,ifname=wire,gro=1,mac=02:0d:00:00:03:{number:02x}", "vec1:transport=tap,ifname=lab,gro=1",

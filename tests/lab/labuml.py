@@ -6,6 +6,7 @@ From Linux 6.16 on it catches system calls by seccomp, and starts programs three
 
 from __future__ import annotations
 
+import os
 import subprocess
 import tempfile
 from pathlib import Path
@@ -28,6 +29,15 @@ def install() -> None:
     """Gets what labs with kernels need."""
     if subprocess.run([DEPS, "install", "shares"], check=False).returncode:
         raise LabError("a lab with a NAS needs packages: packaging/deps.sh install shares")
+
+
+def on_one_cpu(number: int) -> list[str]:
+    """The words before that kernel's command. Each system call switches between two processes, which is several times faster on one CPU.
+
+    The first kernel takes most commands, so it shares its CPU with no other.
+    """
+    first, *others = sorted(os.sched_getaffinity(0))
+    return ["taskset", "-c", str(others[number % len(others)] if others and number > 1 else first)]
 
 
 def unpack(suite: str, root: Path) -> None:

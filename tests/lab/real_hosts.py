@@ -16,11 +16,11 @@ import pytest
 
 import debroot
 import figures
-from conftest import FAILED
 from datakit import bare_guest
 from hostkit import NAS, PATIENCE_S, Host, Site, side_by_side
 from hostswitch import BEACON_PERIOD_S
 from labproc import wait_for
+from storykit import Told, chapter, tell  # noqa: F401
 
 EARLIER = "HEAD~1"      # the update begins with the packages of this commit; they have to know the present ledger level
 # What the test adds to the commands of docs/install.md. Emulated hosts that share two processors need the longest timeout.
@@ -32,7 +32,7 @@ GUEST_PID = "pgrep -f '^[^ ]*qemu-system-x86_64 -name guest=web1@'"       # an a
 NETWORK = "ip -4 -o address | cut -d ' ' -f 2-7; ip route; cat /etc/network/interfaces; ls /etc/systemd/network /sys/class/net"
 
 
-class Story:
+class Story(Told):
     """A site, and what a person has typed there."""
 
     def __init__(self, build, release: str, vlan: bool = False) -> None:
@@ -42,7 +42,6 @@ class Story:
         self.typed: list[str] = []
         self.seconds = 0.0
         self.token = ""
-        self.broken = False
 
     def type(self, name: str, command: str) -> str:
         command = re.sub(r"--image \S+", "--image beacon.raw", command.replace("TOKEN", self.token))
@@ -105,21 +104,7 @@ def manual() -> list[tuple[str, str]]:
 
 @pytest.fixture(name="told", scope="module", params=debroot.SUITES)
 def _told(request, build) -> Iterator[Story]:
-    story = Story(build, request.param)
-    try:
-        story.site.up(NAS)
-        yield story
-    finally:
-        story.site.down()
-
-
-@pytest.fixture(name="story")
-def _story(request, told) -> Iterator[Story]:
-    assert not told.broken, "an earlier test of this story has failed"
-    yield told
-    told.broken = request.node.stash.get(FAILED, False)
-    for host in told.site.hosts if told.broken else ():
-        print(f"==> {host.name}\n{host.console()[-2000:]}{host.run('journalctl -n 80').out if host.is_on() else 'is off'}")
+    yield from tell(Story(build, request.param))
 
 
 def migrate_after_boot(host: Host, target: Host) -> None:

@@ -17,17 +17,18 @@ import pytest
 
 import debroot
 import figures
-from conftest import FAILED
-from hostkit import LONG_S, NAS, PATIENCE_S, Host, Site, side_by_side
+from hostkit import LONG_S, PATIENCE_S, Host, side_by_side
 from hostswitch import WEB_URL
+from hostuml import UmlSite
 from installkit import cloud_image
 from labproc import wait_for
+from storykit import Told, chapter, tell  # noqa: F401
 
 SUITE = "bookworm"
 HOST_MIB = 2048         # room for a guest of the default size
 DATA_MIB = 32
 OLD_GUEST = 'type = "hvm"\nname = "old"\nmemory = 32\ndisk = [ "/root/beacon.raw,raw,hda,rw" ]\n'
-# The option of docs/install.md. An idle corosync takes a third of an emulated CPU.
+# The option of docs/install.md. An idle corosync takes a quarter of such a host's CPU.
 RESTING_TOKEN = "sed -i '/^totem {/a seqno_unchanged_const: 3' /etc/corosync/corosync.conf"
 DISK = "/export/domus/web1.qcow2"
 
@@ -38,16 +39,15 @@ def readme() -> list[str]:
     return [command for pair in re.findall(r"^(.+?) *(?:# then: (.*)|#.*)?$", block, re.M) for command in pair if command]
 
 
-class Story:
+class Story(Told):
     """A site, and the README's commands that nobody has typed there yet."""
 
     def __init__(self, build: Path) -> None:
         self.build, self.image = build, cloud_image.get(build, WEB_URL)
-        self.site = Site(build, SUITE, {"present": debroot.repository(build, SUITE)}, memory_mib=HOST_MIB)
+        self.site = UmlSite(build, SUITE, {"present": debroot.repository(build, SUITE)}, memory_mib=HOST_MIB)
         self.untyped = readme()
         self.address = ""
         self.checksum = ""
-        self.broken = False
 
     def take(self, beginning: str) -> str:
         """The README's next command, which has to begin so."""
@@ -99,21 +99,7 @@ class Story:
 
 @pytest.fixture(name="told", scope="module")
 def _told(build) -> Iterator[Story]:
-    story = Story(build)
-    try:
-        story.site.up(NAS)
-        yield story
-    finally:
-        story.site.down()
-
-
-@pytest.fixture(name="story")
-def _story(request, told) -> Iterator[Story]:
-    assert not told.broken, "an earlier test of this story has failed"
-    yield told
-    told.broken = request.node.stash.get(FAILED, False)
-    for host in told.site.hosts if told.broken else ():
-        print(f"==> {host.name}\n{host.console()[-2000:]}{host.run('journalctl -n 80; tail /run/terminal').out if host.is_on() else 'is off'}")
+    yield from tell(Story(build))
 
 
 def test_three_hosts_become_a_cluster(story):
@@ -122,17 +108,17 @@ def test_three_hosts_become_a_cluster(story):
     shown, join = story.follow("domus setup --pool"), story.take("domus setup --join TOKEN")
     for host in story.site.hosts[1:]:
         shown = story.type(join.replace("TOKEN", re.search(r"^domus setup --join (\S+)$", shown, re.M)[1]), host)
-    story.site.await_guard()
     side_by_side(lambda host: host.sh(RESTING_TOKEN), story.site.hosts)
     story.site.hosts[0].sh("corosync-cfgtool -R")
+    story.site.await_guard()
     assert [host.sh("findmnt -no SOURCE,FSTYPE /srv/domus").split() for host in story.site.hosts] == [["nas:/export/domus", "nfs4"]] * 3
 
 
-def test_the_selftest_passes_with_kvm(story):
+def test_the_selftest_passes(story):
     began = time.monotonic()
     shown = story.follow("domus selftest")
     story.figure("selftest_s", time.monotonic() - began)
-    assert set(re.findall(r"start \(kvm\) +(n\d) +passed", shown)) == {"n1", "n2", "n3"}
+    assert set(re.findall(r"start \(tcg\) +(n\d) +passed", shown)) == {"n1", "n2", "n3"}
 
 
 def test_a_cloud_image_boots_and_fetches_its_agent(story):
@@ -145,7 +131,7 @@ def test_a_cloud_image_boots_and_fetches_its_agent(story):
     assert re.search(rf'^{story.address} .*"GET /{cloud_image.AGENT}.deb \S+ 200', story.site.switch.web_log.read_text(), re.M)
     assert story.inside("hostname") == "web1\n"
     qemu = story.owner_and_others()[0].sh("ps -ww -o label,args -C qemu-system-x86_64")
-    assert "domus-launch//qemu (enforce)" in qemu and "-accel kvm" in qemu
+    assert "domus-launch//qemu (enforce)" in qemu
 
 
 def test_the_guest_writes_and_trims(story):

@@ -15,9 +15,10 @@ $(LAB_PROGRAMS) $(B)/bin/vmlab-writer: $(COMPILER)
 	$(if $(V),,@echo "  LAB  $@")
 	$(Q)$(CC) $(BASE_CFLAGS) -O2 -static -s -o $@ $(filter %.c,$^)
 
-LAB_NEEDS += $(B)/bin/lab_board.so
-all: $(B)/bin/lab_board.so
-$(B)/bin/lab_board.so: tests/lab/lab_board.c $(COMPILER)
+LAB_PRELOADS := $(B)/bin/lab_board.so $(B)/bin/lab_diag.so
+LAB_NEEDS += $(LAB_PRELOADS)
+all: $(LAB_PRELOADS)
+$(LAB_PRELOADS): $(B)/bin/%.so: tests/lab/%.c $(COMPILER)
 	@mkdir -p $(@D)
 	$(Q)$(CC) $(BASE_CFLAGS) -U_FORTIFY_SOURCE -O2 -shared -fPIC -o $@ $<
 

@@ -58,15 +58,20 @@ class Port:
         self.connection = None
         self.rest = b""
 
-    def open(self, deadline_s: float = COMMAND_S) -> None:
-        """Connects, and skips answers to whoever was connected before."""
+    def connect(self) -> socket.socket:
+        """A new connection."""
         directory = os.open(self.path.parent, os.O_PATH | os.O_DIRECTORY)
         try:
-            self.connection = socket.socket(socket.AF_UNIX)
+            connection = socket.socket(socket.AF_UNIX)
             # Through the descriptor, since an address of a socket may only be short.
-            self.connection.connect(f"/proc/self/fd/{directory}/{self.path.name}")
+            connection.connect(f"/proc/self/fd/{directory}/{self.path.name}")
+            return connection
         finally:
             os.close(directory)
+
+    def open(self, deadline_s: float = COMMAND_S) -> None:
+        """Connects, and skips answers to whoever was connected before."""
+        self.connection = self.connect()
         number = next(self.numbers)
         self.send("guest-sync", {"id": number})
         end = time.monotonic() + deadline_s
