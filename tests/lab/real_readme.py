@@ -115,10 +115,12 @@ def test_three_hosts_become_a_cluster(story):
 
 
 def test_the_selftest_passes(story):
+    """The last host has only just joined."""
     began = time.monotonic()
     shown = story.follow("domus selftest")
     story.figure("selftest_s", time.monotonic() - began)
     assert set(re.findall(r"start \(tcg\) +(n\d) +passed", shown)) == {"n1", "n2", "n3"}
+    assert set(re.findall(r"migrate to (n\d) +n\d +passed", shown)) == {"n1", "n2", "n3"}
 
 
 def test_a_cloud_image_boots_and_fetches_its_agent(story):

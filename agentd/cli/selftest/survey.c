@@ -2,7 +2,10 @@
  * What a self-test finds to test: nodes, pools, networks and repositories. */
 #include "selftest.h"
 
+#include "cli/follow.h"
+
 #define SETUP_BRIDGE "br0"
+#define OFFERS_S     30 /* a node that stays silent for longer is tested without them */
 
 bool names_have(const json_t *names, const char *name)
 {
@@ -97,6 +100,38 @@ static int fetch(struct cli *cli, enum method method, json_t *params, json_t **r
 	return ret;
 }
 
+static enum verdict offers_look(struct follow *f, const struct reply *r, struct buf *text)
+{
+	bool is_silent = !strcmp(cli_str(r->result, "state"), "online") &&
+			 !json_array_size(json_object_get(r->result, "offers"));
+
+	buf_printf(text, "waiting for %s to report its hypervisor", f->name);
+	return is_silent && f->now_us - f->began_us < OFFERS_S * US_PER_S ? FOLLOW_ON : FOLLOW_DONE;
+}
+
+/* A node that has just joined has not reported its accelerator and its bridges yet. */
+static int await_offers(struct cli *cli)
+{
+	json_auto_t *all = NULL;
+	int ret = fetch(cli, METHOD_NODE_LIST, NULL, &all);
+
+	for (size_t i = 0; ret == 0 && i < json_array_size(all); i++) {
+		const json_t *node = json_array_get(all, i);
+		_cleanup_(reply_clear) struct reply r = { 0 };
+		struct follow f = { .cli = cli,
+				    .method = METHOD_NODE_SHOW,
+				    .key = "node",
+				    .name = cli_str(node, "name"),
+				    .timeout_s = 2 * OFFERS_S,
+				    .wait_ms = 1000,
+				    .look = offers_look };
+
+		if (!cli_bool(node, "arbiter"))
+			ret = follow(&f, &r);
+	}
+	return ret;
+}
+
 static int take_nodes(struct selftest *t)
 {
 	json_auto_t *all = NULL, *ledger = NULL;
@@ -144,7 +179,7 @@ static void add_setup_bridge(struct selftest *t)
 
 int survey_take(struct selftest *t)
 {
-	int ret = fetch(t->cli, METHOD_POOL_LIST, NULL, &t->pools);
+	int ret = await_offers(t->cli) ?: fetch(t->cli, METHOD_POOL_LIST, NULL, &t->pools);
 
 	ret = ret ?: fetch(t->cli, METHOD_REPOSITORY_LIST, NULL, &t->repositories);
 	ret = ret ?: fetch(t->cli, METHOD_NETWORK_LIST, NULL, &t->networks) ?: take_nodes(t);
