@@ -87,6 +87,9 @@ def test_a_share_that_cannot_keep_data_safe_is_refused(cluster):
     for noun in ("pool", "repository"):
         assert "file_mode=0600" in refusal(lambda: domus(n1, noun, "create", "second", "/run/open/smb")).text
     assert not list((cluster.lab.folder / "srv/smb").iterdir())
+    domus(n1, "repository", "create", "second", "/srv/smb")
+    domus(n1, "repository", "delete", "second")
+    assert "every account of this host can read" in n1.exec("domus", "repository", "create", "second", "/run/open/smb").stderr
     cluster.lab.nas.export("rw,root_squash,fsid=1")
     try:
         assert "no_root_squash" in refusal(lambda: cluster.ask("pool", "create", "second", "/srv/domus/nfs")).text
