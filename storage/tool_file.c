@@ -59,7 +59,8 @@ void tool_file_of_disk(const struct net_disk *d, struct tool_file *ret)
 	finish_name(&w, &name, ret);
 }
 
-void tool_file_sized(const char *path, const char *format, uint64_t size, bool unlocked, struct tool_file *ret)
+void tool_file_sized(const char *path, const char *format, uint64_t size, bool unlocked,
+		     struct tool_file *ret)
 {
 	_cleanup_(buf_free) struct buf name = { 0 }, object = { 0 };
 	bool raw = !strcmp(format, "raw");

@@ -16,7 +16,8 @@ from hostswitch import mac
 from vmlab import Port
 
 KERNEL = "forky"
-# What the guard needs: a computer with a watchdog on its board. Behind that is softdog, which sysfs does not describe here.
+# The kernel's modules, a terminal for qemu-ga, and what the guard needs: a board with a watchdog, and lab_diag.c.
+# The watchdog is softdog, which this kernel's sysfs does not describe.
 BOARD = """
 line='--method isa-serial --path /dev/tty1'
 mount -t hostfs -o ro,{modules} modules /lib/modules
