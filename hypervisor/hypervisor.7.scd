@@ -129,7 +129,7 @@ accepts no command but *yank*, which its monitor thread executes. This driver ya
 0.3 seconds later: a *migrate_cancel* at the start of the last pass can make QEMU 7.2 abort at the guest's next write.
 
 The target listens at one TCP port from 61000 to 61099, the same on each link of the ring. A firewall between the nodes must allow these
-ports. The source tries the links that work first, each for 3 seconds. For early agents see *domus-update*(7).
+ports. The source tries the links that work first, each for 3 seconds.
 
 Each node has an X25519 key for each boot in _RUN_/migration.key, and the ledger (the replicated cluster database) holds the public halves. Both agents derive the key of one migration from these.
 So no secret is sent or stored; but a host that can write into an unencrypted corosync ring can issue any request, which *domus check* warns of. Several streams and disks use the target's first address only, and disks take a second port. A qemu-nbd on the source forwards each disk, so that the guest never waits for that connection.

@@ -16,7 +16,6 @@ Guests in the same colocation group (a *together* rule in *domus-rules*(5)) migr
 # ENCRYPTION
 
 Memory and disks are encrypted in transit, with a new key for each migration. *--plain* turns encryption off, and so does the fact (node tag) *migration_plain=true* on both nodes.
-While a cluster still has an agent of an earlier version, migrations are not encrypted.
 
 # NETWORK
 

@@ -50,7 +50,7 @@ changelog() {
 	cat <<-END
 		domus ($version-1~deb${VERSION_ID:-99}) $VERSION_CODENAME; urgency=medium
 
-		  * Packages of Domus $version. The git log tells what has changed.
+		  * Packages of Domus $version. See docs/CHANGELOG.md.
 
 		 -- $(sed -n 's/^Maintainer: //p' packaging/debian/control)  $(date -uR -d "@$epoch")
 	END

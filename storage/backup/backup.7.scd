@@ -121,8 +121,6 @@ A missing guest also gets its schedule back; an existing one keeps its own. A gu
 
 The checksums cover the disks, not backup.json, and find damage, not forgery. Restore only from directories that you trust as you trust root: a definition can refer to files on the host. Where *verify* finds damage it leaves a file _DISK_.damaged, and the next backup copies that disk whole.
 
-Until all nodes are updated from an earlier release, restored volumes get new names, and an incremental disk is first merged in $TMPDIR or /var/tmp.
-
 ## Single files
 
 ```

@@ -22,7 +22,7 @@ import history  # noqa: E402
 
 DIFFERENCES = SOURCE / "tests/release/differences.ini"
 REWORDED = SOURCE / "tests/release/reworded.txt"
-MANUAL = SOURCE / "agentd/daemon/update/update.7.scd"
+CHANGELOG = SOURCE / "docs/CHANGELOG.md"
 # The tests run scripts from these directories, and those belong to the product. Their paths then, and today.
 PRODUCT = {"packaging": "packaging", "resource-agents": "resource-agents",
            "agentd/update": "agentd/daemon/update", "agentd/install": "agentd/cli/install/media"}

@@ -38,6 +38,6 @@ def test_only_the_listed_failure_is_accepted():
 
 
 def test_each_difference_has_a_reason_and_an_upgrade_step():
-    manual = old_tests.MANUAL.read_text().splitlines()
+    changelog = old_tests.CHANGELOG.read_text()
     for name, difference in old_tests.read_differences().items():
-        assert difference["error"] and difference["reason"] and f"*{difference['step']}*" in manual, name
+        assert difference["error"] and difference["reason"] and f"**{difference['step']}.**" in changelog, name
