@@ -112,7 +112,7 @@ A definition with a key that Xen lacks is refused, and the message names the key
 
 Xen sends the whole memory, then what has changed in at most five passes, and stops the guest for the rest. So there is no limit on the downtime, and a low *--bandwidth* lengthens it. The guest also stays stopped while the target sets up its devices; if that hangs, the migration times out and the guest resumes at the source. The target needs the same or a newer Xen, and every CPU feature of the source; *node show* lists them as bits of the *hw_caps* of *xl info*.
 
-Debian's Xen cannot migrate PV guests. *migrate*, *plan* and *drain* say so; *node drain --stop* shuts such a guest down instead. Most Linux guests run unchanged with *type=pvh*.
+Debian's Xen cannot migrate PV guests. *migrate*, *plan* and *drain* say so; *node shutdown --stop* shuts such a guest down instead. Most Linux guests run unchanged with *type=pvh*.
 
 # BACKUPS
 

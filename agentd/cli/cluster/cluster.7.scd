@@ -32,7 +32,7 @@ which is a majority of the voters. *domus*(8) has the syntax of the commands on 
 	The node votes and owns nothing; see *ARBITERS*.
 
 After a clean restart of corosync (*systemctl restart corosync*, a package update, *corosync-cfgtool -H*), a node keeps its guests and has thirty seconds to
-return. A corosync that is terminated by a signal gives no notice. A node that is lost without notice is fenced at once.
+return. A corosync that is terminated by a signal gives no notice. A node that is lost without notice is fenced after the fence delay of *domus-timing*(7).
 After the cluster has been without quorum, a node that is still missing is not fenced for the length of that outage again, at most one minute.
 After the whole cluster has booted, the delay is one minute.
 
@@ -43,7 +43,7 @@ Both commands are refused, with the line to write, if corosync.conf:
 
 - has an invalid node name (valid names have up to 63 letters, digits, '.', '-' and '\_');
 - has no quorum provider;
-- has a setting that undermines quorum or encryption.
+- has a setting that undermines quorum, or a *secauth* that is neither on nor off.
 
 A node that has left rejoins with *cluster join*, using the state that it has. A node with a new disk and its old name also needs only *cluster join*.
 
@@ -148,7 +148,7 @@ Names and addresses stay, and so does a secret in a free text such as a descript
 # RESOURCE USAGE
 
 For *top*, nodes measure themselves and their guests on request, at most twice a second for each requesting node. *domus-history*(7) describes the metrics, and their record of the past.
-A guest has no figures ("-", or null in JSON) if its node does not answer within 0.3 s or runs version 0.1.
+A guest has no figures ("-", or null in JSON) if its node does not answer within 0.3 s.
 
 In *top --json* and *status --json*, each guest has *usage*. It holds resident_bytes and the counters cpu_us, disk_read_bytes, disk_written_bytes, disk_reads,
 disk_writes, net_received_bytes and net_sent_bytes. Except for Xen guests, there is cpu_wait_us too. A start or a migration resets the counters. In *top --node '\*' --json*, each node has the same.
