@@ -26,7 +26,7 @@ You may see these programs in a process list. Do not run them by hand: their arg
 	Runs virt-v2v in a sandbox. See *domus-formats*(7).
 
 *domus-dm*
-	Maps and unmaps the volumes of a volume group. See *domus-storage*(7).
+	Maps and unmaps the volumes of a volume group. See *domus-lvm*(7).
 
 *domus-drbd*
 	Connects the copies of a replicated volume, and answers DRBD's calls. See *domus-copies*(7).

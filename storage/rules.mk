@@ -6,7 +6,7 @@ storage.may := base
 storage.pkg := jansson
 storage.units := storage storage_dir storage_marks storage_sim storage_image storage_net secrets tool_file lvm_report lvm lvm_use lvm_guard dm_client lvm_look
 test_dm_client.may := dm
-MANUALS += storage/storage.7.scd
+MANUALS += storage/storage.7.scd storage/directories.7.scd storage/lvm.7.scd storage/servers.7.scd
 
 # What touches device-mapper is a program of its own, since its calls block.
 ROOMS += dm

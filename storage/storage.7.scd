@@ -10,6 +10,24 @@ A *volume* is a guest's disk. It is stored in a *pool*, which is storage that so
 use a volume, and records that in the ledger (the replicated cluster database). A node opens a volume only with a *ticket*: an ownership token that names
 the node and the *epoch* (generation number) of the grant.
 
+Each kind of pool has a page of its own:
+
+[[ *Kind*
+:< *Storage*
+:< *Page*
+|  dir
+:< a directory, local or on NFS
+:< *domus-directories*(7)
+|  lvm
+:< a volume group on shared disks
+:< *domus-lvm*(7)
+|  nbd, iscsi
+:< the disks of a server
+:< *domus-servers*(7)
+|  drbd
+:< two hosts' own disks, replicated
+:< *domus-copies*(7)
+
 A volume is in one of these states:
 
 *not in use*
@@ -149,201 +167,6 @@ Do not copy the file to another node's local directory. Each agent reads it ever
 A volume belongs to the storage domain where it was created, or where its guest first ran with it. Guests are started, migrated and planned only on nodes that reach their volumes.
 A new volume is created in the directory that most nodes share. Domus does not know in advance whether a node reaches an NBD or iSCSI server.
 
-# UNMOUNTED SHARES
-
-A directory without _.domus-pool_ and without volumes may be a bare mount point. A node does not use it if it has found the pool there before, or if several other nodes share the pool. The node reports the pool
-as missing, creates no volume in it, and checks again every 5 to 10 s. *domus status* shows an alarm meanwhile. Guests start as soon as the share is mounted.
-
-If the directory is empty on purpose, as on a new disk, run *domus pool accept* _POOL_ on that node. If the pool has volumes, the command asks first, or needs *--yes*.
-To undo that, stop the guests that use volumes there, move the volumes' files to the share, remove _.domus-pool_ from the directory, and mount the share.
-
-*domus setup* mounts NFS with two options. With *bg*, systemd keeps retrying if the server boots after the hosts. With *x-systemd.before=domus-shares.service*, the share stays mounted at shutdown until the guests have left.
-Setup also makes the mount point immutable (*chattr +i*). Do the same for shares that you mount yourself.
-
-A _.domus-pool_ that is hidden under a mount makes the bare mount point look like a pool. Unmount the share once and remove that file.
-
-# DIRECTORY POOLS (dir)
-
-The directory may be local, or on a file system that all nodes mount at the same path (NFS, a cluster file system). It must exist.
-The node on which you run *pool create* first tries what volumes need there: a durable write, a hard link, a lock, and modes that keep other accounts out. A refusal names the export or mount option.
-Guests can be migrated or recovered only on nodes that share the directory.
-
-The volume _NAME_ is the plain file _NAME.raw_ or _NAME.qcow2_ in the directory, according to its format. A file with the other extension is not the volume, and *pool check* reports it.
-If such a file prevented the creation of a volume, deleting that volume leaves the file alone.
-
-Volume names consist of letters, digits, dots, underscores and dashes, and begin with a letter or digit. Other files in the
-directory are neither listed nor changed. Symbolic links are never followed.
-
-qcow2 snapshots are internal. Each snapshot of a raw volume is a file _NAME@SNAPSHOT.raw_. It is a reflink on
-file systems that support that (XFS, Btrfs), and a full copy on others. A snapshot of a running guest is always a full copy, and takes the whole size of the
-volume, even a sparse one. QEMU writes it under the temporary name _.NAME@SNAPSHOT.domus-new_.
-
-A new volume is written under a hidden name, and gets its own name only when it is complete and on disk. It never replaces another file. If the disk is full, nothing is left behind.
-If the node dies meanwhile, a file _.NAME.ID.domus-new_ may remain, with 16 characters for ID. That file is not a volume; after a day, the next volume creation in this directory removes it.
-
-Deleting a volume removes its file, if no guest refers to it. A missing directory is an error, and does not count as a deleted volume.
-
-## NFS
-
-NFS 3, 4.1 and 4.2 work; only 4.2 passes a guest's trims on. Export the share with *rw*, *no\_root\_squash* and *sync*, and mount it *hard*.
-
-An NFS 4.2 server checks a file's mode at each trim, and each QEMU runs under an account of its own. So Domus gives the pool's directory to root with mode 0700, and then its volumes the mode 0666. It closes the directory again if somebody opens it. A volume with a second hard link keeps its mode.
-
-An NFS 4 server may delegate an open file to a node, and would keep it from others for a whole lease after that node's loss. So a second after a guest has started or changed, and every ten minutes, the next node sets the access time of its volumes, which recalls such delegations.
-
-Each node tries the directory every 30 s. *domus status* and the events name what is wrong, and on which nodes:
-
-[[ *The server*
-:< *Guests*
-|  reboots, or does not answer
-:< wait in their reads and writes, and go on when it is back
-|  is full
-:< pause at a write that needs space, and go on when 16 MiB are free
-|  is read-only, refuses root, or has stopped exporting the share
-:< pause at their next error, and go on when their files take writes again
-|  exports the share with other file handles
-:< are restarted, since no open file survives that. Each node first mounts the share again, with the same options
-
-## Locks
-
-QEMU locks the files that it has open. A file server keeps a lost node's locks: NFS 4 until that node's lease expires, by default after 90 s, and NFS 3 until the node is back.
-
-After a fence device's proof, the node's reboot or its guard's expiry, a guest that meets such locks starts without its own, and takes them once they are free. *domus guest show* and *domus check* report that meanwhile. Backups, snapshots and copies of its disks pass them too.
-After *domus node confirm-off* the guest waits for the locks, as *domus why* shows: they are the last defence if that node still runs.
-
-# LVM POOLS (lvm)
-
-The pool is an LVM volume group on disks that all nodes reach (a SAN LUN, iSCSI, a shared SAS enclosure). Its volumes are linear
-logical volumes. Create the group once, on one node, and then the pool:
-
-```
-vgcreate vg0 /dev/disk/by-id/wwn-...
-domus pool create fast --lvm vg0
-```
-
-Each node needs the package _lvm2_. Nodes do not auto-activate these volumes at boot. Output settings in _lvm.conf_ do not matter, but device filters do: a node
-whose filter or devices file excludes a disk does not see the group.
-
-*While the cluster runs, no other tool may change the group* (_lvcreate_, _lvextend_, _vgextend_ ...). Nodes do not see each other's LVM locks, so one
-would overwrite another's changes. Read-only commands (_lvs_, _vgs_) are safe. To change the group by hand, check with *domus volume list* that no volume of the pool is being created,
-deleted or changed, and make sure that nobody requests that meanwhile.
-
-The nodes serialize their own changes: a node holds the cluster's lock on the pool while lvm writes. If that node is lost, requests to the pool wait until it is fenced or confirmed off.
-
-If _lvmlockd_ manages the group, Domus uses it. Each volume is then activated exclusively, or shared while its guest migrates, and other tools may
-change the group at any time.
-
-A volume is mapped only on the node that has its ticket, as _/dev/domus/POOL/VOLUME_; _lvs_ shows it as active there. The host does not scan
-its contents, so file systems and volume groups that a guest creates stay private to the guest.
-
-When the ticket is released, the volume is unmapped. A process that still has it open is cut off: its writes fail, and none reaches the disks.
-The helper _domus-dm_ does this for the agent. Three or more of its processes run for each pool, so that one is always ready.
-
-Twice a minute, each node checks for manually activated volumes of the group, and for disks with failed paths. *domus events* shows when such a condition begins and ends.
-
-lvm reserves names that begin with _snapshot_ or _pvmove_, and names that contain one of its own suffixes, such as \_tmeta. Domus refuses them.
-
-*Raw* volumes are fully allocated. A new one is zeroed, so that no guest sees another guest's deleted data. This is fast on disks that offload zeroing, and takes as long as a full write on others.
-
-*Sparse* volumes are qcow2 images on a logical volume that starts at an eighth of the size (64 MiB to 1 GiB). It grows by the same amount whenever the guest has filled half of the last increment.
-Linked clones are such images too. Their base is mapped wherever one of them is used, and never changes.
-LVM's own thin pools and snapshots are not used, because they can be active on only one node, which would tie all their volumes to that node.
-
-qcow2 snapshots are internal, and can be taken while the guest runs. Each snapshot of a raw volume is a full copy, the logical volume _VOLUME+SNAPSHOT_. QEMU makes the copy if the guest runs.
-Until the copy is complete, it has the tag _domus.old-from=0_ and does not count as a snapshot.
-
-## Multipath
-
-A disk with several paths needs _multipathd_ (package _multipath-tools_) on each node. *multipath -ll* must show the disk there before you create the group on
-_/dev/mapper/NAME_. Guests do not notice when a path fails or returns. A permanently removed path counts as failed until the agent restarts.
-
-When all paths have failed, guests wait as long as *no_path_retry* in _/etc/multipath.conf_ specifies. Set it to a number, such as 12 (one minute). With *queue*, such a node cannot
-release its volumes until it is off, because queued writes could still reach the disk.
-
-## Persistent reservations
-
-With *--reservations*, the disks themselves lock nodes out, using SCSI-3 persistent reservations. The disks must support them, and the nodes need the package _sg3-utils_ and a _nodeid_ below 65536 in _corosync.conf_.
-
-A node registers a new reservation key at each boot. Stale keys of previous boots are removed before a volume is used. Their pending writes are aborted, if the disk supports that
-(PREEMPT AND ABORT). A node that was confirmed off by mistake therefore cannot write to any volume, or to the group's metadata.
-This is an extra safeguard, not a substitute for fencing: recovery still waits for a fence device or an operator.
-
-With multipath, each path needs the key, including a path that was down when the node registered it. multipathd registers the key before it uses such a path, if
-_/etc/multipath.conf_ on each node has this setting. Without it, the volumes cannot be used.
-
-```
-defaults {
-	reservation_key file
-}
-```
-
-## Tags
-
-Each logical volume carries the cluster's metadata as tags, for _lvs -o +tags_ and for recovery after the loss of the ledger:
-
-[[ *Tag*
-:< *Meaning*
-|  _domus.size=BYTES_
-:< the size that the guest sees; the group's extents (4 MiB) may make the logical volume slightly larger
-|  _domus.format=qcow2_
-:< the volume is a qcow2 image
-|  _domus.base=VOLUME_
-:< the volume is a linked clone of that one
-|  _domus.owner=NODE:EPOCH_
-:< the id of the last owner, and the epoch; written once the volume has been mapped for 20 s
-|  _domus.stamp=NUMBER_
-:< identifies the copy or import that created it, so that a cancelled one deletes only its own volume
-|  _domus.old-from=SECTOR_
-:< the volume is still being created or grown; no guest sees the data after that sector
-
-# NBD AND ISCSI POOLS (nbd, iscsi)
-
-The pool is a storage server, and its volumes are the server's disks. QEMU opens them directly, so the nodes need no device, daemon or configuration.
-
-```
-domus pool create far --nbd 10.0.0.7                # its exports
-domus volume adopt far/web1
-domus pool create san --iscsi 10.0.0.8/iqn.2026-01.org.example:disks
-domus volume adopt san/lun1                         # its LUNs: lun0, lun1 ...
-```
-
-Disks are created, resized and deleted on the server, not by the cluster. *domus volume adopt* registers a disk with its current size, and *forget* unregisters it without changing anything on
-the server. After a resize, forget the volume and adopt it again. These volumes are raw, and can be exported or cloned to other pools. They do not support snapshots.
-
-An NBD server must list its exports, and allow several clients at once (_qemu-nbd --shared=0_), because a migrating guest has two. Each client must see the writes of all others;
-one server process per disk ensures that. Exports whose names are not valid volume names are not shown.
-
-If the NBD server fails, guests wait for a minute and then pause with an I/O error. They retry every 30 seconds, and resume when the server is back. They also retry after the server runs out of space.
-
-For iSCSI, each node needs the package _qemu-block-extra_. A guest uses the initiator name _iqn.2008-11.org.linux-kvm:UUID_ on every node. The tools that inspect and copy disks use
-_iqn.2008-11.org.linux-kvm_. LUNs are scanned from 0 until sixteen in a row are missing. If the target fails, guests wait until it is back.
-
-If the server requires authentication, install the credentials on each node *before* you create the pool, in files that only root can read. The cluster does not distribute them, and the ledger does not store them:
-
-```
-install -d -m 700 /etc/domus/pools/san /etc/domus/pools/far
-cd /etc/domus/pools/san                             # iSCSI with CHAP:
-echo domus >user
-(umask 077; read -rs secret; printf %s "$secret" >password)
-cd /etc/domus/pools/far                             # NBD with TLS:
-install -m 600 ~/ca-cert.pem ~/client-cert.pem ~/client-key.pem .
-```
-
-- *iscsi*: _user_ and _password_; the password has no trailing newline. Only the node authenticates (one-way CHAP), and the traffic is not encrypted.
-- *nbd*: _ca-cert.pem_, plus _client-cert.pem_ and _client-key.pem_ if the server requires them. Alternatively use _keys.psk_, with a line USER:KEY from *psktool*(1) for the user _qemu_. All traffic is encrypted. The server's certificate must contain
-  the name or address that the pool uses.
-
-If the credentials directory exists, it must be complete and secure. If a file is missing, or a user other than root could read a secret or change anything, the node does not use the pool, and reports the file.
-New files apply to guests that start or migrate afterwards.
-
-Without authentication, any host that reaches the server can write to its disks. Use a dedicated network, or restrict the server to the nodes' addresses.
-
-A write that was in flight when a guest's process exited could reach the server later, and overwrite newer data. The node therefore destroys the process's remaining connections before it
-reports the exit. That needs _CONFIG_INET_DIAG_DESTROY_, which Debian's kernel has. Without it, the node waits until the connections close by themselves, which can take minutes; the agent's log names the server.
-
-*These pools provide no I/O fencing.* Unmapping has no effect: a process that has a disk open keeps it. Only the tickets, and after the loss of a node
-the proof that it is off, prevent two nodes from writing to one disk.
-
 # DATA SAFETY
 
 [[ *Situation*
@@ -365,7 +188,7 @@ the proof that it is off, prevent two nodes from writing to one disk.
 |  An operator confirms a running node as off
 :< *No.* Two nodes may write to the same file. Nothing in the pool prevents that.
 |  The directory is not mounted on one node
-:< Yes. A node does not mistake a bare mount point for the pool; see *UNMOUNTED SHARES*.
+:< Yes. A node does not mistake a bare mount point for the pool; see *domus-directories*(7).
 |  The file server does not answer
 :< Yes. Guests wait, or get errors and are paused. Requests to the pool time out.
 |  The server acknowledges writes that it has not stored (NFS export with *async*)
@@ -378,4 +201,4 @@ several pools for more. On file systems without preallocation, creating a volume
 
 # SEE ALSO
 
-*domus*(8), *domus-migration*(7); *domus-copies*(7) for *drbd* pools
+*domus*(8), *domus-migration*(7), *domus-backup*(7)

@@ -653,14 +653,14 @@ A pool is the storage that holds volumes. See *domus-storage*(7).
 	Create a pool of plain files in an existing directory that has the same path on all nodes.
 
 *pool create* _NAME_ *--lvm* _GROUP_ [*--reservations*]
-	Create a pool in an existing LVM volume group on shared disks. Read *domus-storage*(7) first: no other tool may change the group while the cluster runs.
+	Create a pool in an existing LVM volume group on shared disks. Read *domus-lvm*(7) first: no other tool may change the group while the cluster runs.
 
 *pool create* _NAME_ *--drbd* _GROUP_:_NODE_,_NODE_
 	Create a pool of volumes replicated with DRBD. Each of the two nodes keeps a copy in its own volume group of that name. See *domus-copies*(7).
 
 *pool create* _NAME_ *--nbd* _HOST_[:_PORT_], *pool create* _NAME_ *--iscsi* _PORTAL_[:_PORT_]/_TARGET_
 	Create a pool from the disks of an NBD or iSCSI server, which must be reachable. The cluster adopts these disks, and never creates or deletes any.
-	See *domus-storage*(7) for server requirements, passwords and certificates.
+	See *domus-servers*(7) for server requirements, passwords and certificates.
 
 *pool accept* _POOL_ [*--yes*]
 	Use this node's empty directory for the pool, for example after a disk replacement. Otherwise the node treats the directory as the mount point of an unmounted share.

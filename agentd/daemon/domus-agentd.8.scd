@@ -73,7 +73,7 @@ is down they are not monitored. The other nodes wait 30 seconds for it, and then
 	to the others that those guests are gone.
 
 /etc/domus/pools/_POOL_
-	This node's credentials for the server of a pool of the kind _nbd_ or _iscsi_: see *domus-storage*(7). The agent only reads it.
+	This node's credentials for the server of a pool of the kind _nbd_ or _iscsi_: see *domus-servers*(7). The agent only reads it.
 
 /etc/domus/netrc
 	User names and passwords for the web servers of *domus image import*, as for *curl*(1):

@@ -52,7 +52,7 @@ A node is named after its host, so give each host its own name first. A firewall
 
 	/_DIRECTORY_ is a directory that all hosts see under that path.
 
-	/dev/_DISK_ is an empty disk that all hosts reach. It becomes the volume group domus; see *domus-storage*(7).
+	/dev/_DISK_ is an empty disk that all hosts reach. It becomes the volume group domus; see *domus-lvm*(7).
 
 	Hosts that join later mount the pool's NFS export automatically. On existing members, repeat the option.
 

@@ -18,7 +18,7 @@ The agent runs the program *domus-discover* for both.
 
 - guests in _/etc/libvirt_, _/etc/xen_ and _/etc/pve_, unless Domus has one of that name. Shut such a guest down and turn its autostart off first; see *domus-formats*(7);
 - images in those managers' default directories that none of their guests names;
-- volume groups that are no pool. The host's own is among them; see *domus-storage*(7) before you use it;
+- volume groups that are no pool. The host's own is among them; see *domus-lvm*(7) before you use it;
 - bridges without a network (*domus-network*(7)).
 
 # FACTS
