@@ -50,7 +50,7 @@ changelog() {
 	cat <<-END
 		domus ($version-1~deb${VERSION_ID:-99}) $VERSION_CODENAME; urgency=medium
 
-		  * Packages of Domus $version. See docs/CHANGELOG.md.
+		  * Packages of Domus $version. See changelog.gz.
 
 		 -- $(sed -n 's/^Maintainer: //p' packaging/debian/control)  $(date -uR -d "@$epoch")
 	END

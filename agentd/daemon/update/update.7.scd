@@ -24,7 +24,7 @@ kernel, microcode, firmware,         migrate away, and come back
 
 The update never stops a guest. A node that an operator has drained stays drained. A guest does not migrate back if rules or capacity prevent it, or if it is paused or busy then.
 
-Read the changelog in _/usr/share/doc/domus/docs_ first: it says what each version needs from you.
+Read the changelog in _/usr/share/doc/domus_ first: it says what each version needs from you.
 
 The cluster runs the update, and the command only follows it. So you can close the terminal, and its host can reboot. *domus status* shows the current step, and *domus events* all steps.
 
