@@ -232,6 +232,7 @@ static bool has_stale_locks(const struct model *m, const struct volume *v)
 /* True when the storage is at it, or will be asked again. */
 static bool begin_work(struct job *j, const struct volume *v, bool in_use)
 {
+	const struct volume *source = volume_source(j->x->conf.model, v);
 	struct storage_work w = { .op = j->copied ? STORAGE_SNAPSHOT_COPIED : row_of(j)->op, .in_use = in_use };
 	struct err err;
 	int rc;
@@ -250,11 +251,11 @@ static bool begin_work(struct job *j, const struct volume *v, bool in_use)
 	row_of(j)->describe(v, v->task, &w);
 	w.from.in_use = j->op.kind == OP_VOLUME_CREATE && j->with_guest;
 	w.copy = keeper_copy(j->x, v);
-	w.stale_locks = has_stale_locks(j->x->conf.model, volume_source(j->x->conf.model, v) ?: v);
+	w.stale_locks = has_stale_locks(j->x->conf.model, source ?: v);
 	if (j->paths.n)
 		STRCPY(w.from.path, j->paths.v[0]);
-	if (volume_source(j->x->conf.model, v))
-		STRCPY(w.from.format, stored_as(volume_source(j->x->conf.model, v)));
+	if (source)
+		STRCPY(w.from.format, stored_as(source));
 	rc = storage_work(j->x->conf.storage, v->pool, &w, moves_on, worked, j, &err);
 	if (rc == -EBUSY) {
 		/* What is copied from another pool is mapped by this job. */
