@@ -37,10 +37,10 @@ class Program:
         """Without `domus` before it, a phrase counts only if it begins with a whole command."""
         before, _, rest = re.sub(r"'[^']*'|\"[^\"]*\"", "TEXT", phrase).rpartition("domus ")
         words = re.split(r" [|;&#>]|[;)]| -- ", rest)[0].split()
-        is_named = rest != phrase and "domus " in phrase and re.search(r"(^|[ (])$", before)
+        is_named = not before and rest != phrase and "domus " in phrase
         if not words or not (command := self.command_of(words)):
             known = 1 if words and words[0] in self.nouns else 0
-            is_wrong = is_named and not before and len(words) > known and WORD.fullmatch(words[known]) and not {"help", "ls", "version"} & set(words)
+            is_wrong = is_named and len(words) > known and WORD.fullmatch(words[known]) and not {"help", "ls", "version"} & set(words)
             return [f"no command: {phrase}"] if is_wrong else []
         options = {"--host", "--url", *re.findall(r"^  (--[a-z-]+)", self.help(*command, "--help"), re.M)}
         return [f"no option {option}: {phrase}" for option in re.findall(r"(?<![\w-])--[a-z-]+", " ".join(words)) if option not in options]
