@@ -255,6 +255,7 @@ struct guest {
 	uint32_t last_node;		/* where its last process ended: it may come back there (node_capacity.h); 0: not known, or it has grown; since level 5 */
 	uint32_t frozen_on;		/* the node that lost it by expiry (guard_left_frozen); since level 7 */
 	bool stale_locks;		/* a file server may keep the image locks of a process that is proven dead; since level 10 */
+	bool confirmed_off;		/* only a person's word says that its last process has ended; since level 10 */
 	uint64_t unlocked;		/* epoch of a process that runs without image locks (guard_lacks_locks); since level 9 */
 	uint32_t home;			/* the node that it had to leave, by a drain or a loss; 0: it is at home; since level 5 */
 	struct downtime downtime;

@@ -42,6 +42,7 @@ struct job {
 	char *files;          /* of STORAGE_TOUCH; owned */
 	char temp[TEMP_MAX];  /* a file's name in the folder, while it is being made */
 	bool cleaning;        /* away with @temp; then @result is told */
+	bool if_unlocked;     /* as in a ticket */
 	struct mono begun;
 	struct err result;
 	unsigned per_cent;    /* the last that was told */
@@ -92,6 +93,7 @@ static const struct {
 	{ EXIT_UNMOUNTED, -ENODEV, "the directory has lost its mark and its volumes; is the share mounted?" },
 	{ EXIT_DENIED, -ENODEV, "root may not enter the directory; export it with no_root_squash" },
 	{ EXIT_UNFIT, -EPERM, "other accounts cannot be kept out of it" },
+	{ EXIT_LOCKED, -ETXTBSY, "it is locked by another process, maybe one of a node that is off" },
 	{ EXIT_STALE, -ESTALE, "its file handle is stale" },
 	{ EXIT_REMOUNTED, -EREMCHG, "it was mounted anew" },
 	{ EXIT_SHRINKS, -EINVAL, "it is larger than that, and shrinking is not supported" },
@@ -365,15 +367,15 @@ static int run(struct job *j, struct err *ret_err)
 	struct dir *d = j->dir;
 	const struct storage_work *w = &j->work;
 	struct tool_file source;
-	char size[24], how[64], stamp[32] = "", rate[12];
+	char size[24], how[80], stamp[32] = "", rate[12];
 	const char *argv[4 + ARG_MAX + 1] = { "/bin/sh", "-c", dir_script, j->cleaning ? DIR_STEP_CLEAN : dir_steps[w->op] };
 	struct child_spec spec = { .argv = argv, .said = child_said, .writes = !j->cleaning && storage_op_writes(j->work.op),
 				   .deadline_us = j->cleaning ? 30 * US_PER_S : op_rows[w->op].deadline_us };
 
 	snprintf(size, sizeof(size), "%" PRIu64, w->size);
-	snprintf(how, sizeof(how), "%s%s%s%s%s%s%s", w->sparse ? "sparse" : "", w->from.thin ? " thin" : "", w->in_use || w->from.in_use ? " in-use" : "",
+	snprintf(how, sizeof(how), "%s%s%s%s%s%s%s%s", w->sparse ? "sparse" : "", w->from.thin ? " thin" : "", w->in_use || w->from.in_use ? " in-use" : "",
 		 wipe_words[w->wipe] ? wipe_words[w->wipe] : "", w->remains ? " remains" : "", d->marked_for[0] ? " marked" : "",
-		 w->stale_locks ? " stale-locks" : "");
+		 w->stale_locks ? " stale-locks" : "", j->if_unlocked ? " if-unlocked" : "");
 	if (w->stamp_us)
 		snprintf(stamp, sizeof(stamp), "%" PRIu64 ".%06" PRIu64 "000", w->stamp_us / US_PER_S, w->stamp_us % US_PER_S);
 	snprintf(rate, sizeof(rate), "%.0u", w->from.mib_per_s);
@@ -639,6 +641,7 @@ static int dir_map(void *ctx, const struct ticket *ticket, storage_mapped_fn *do
 	struct job *j = job_new(ctx, STORAGE_MAP, ticket->volume, arg);
 
 	j->fn.mapped = done;
+	j->if_unlocked = ticket->if_unlocked;
 	STRCPY(j->work.stored, ticket->stored);
 	return start(j, ret_err);
 }

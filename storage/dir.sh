@@ -263,6 +263,7 @@ do_list() {
 # Prints the format, which says how the file is called. A guest can start, and mostly read, without an open mode.
 do_map() {
 	find_it "$v" "$kind"
+	! is if-unlocked || ! is_locked "$f" || exit 53
 	open_volumes "$f"
 	printf %s "$e"
 }

@@ -24,6 +24,7 @@
 #define EXIT_STALE     50 /* its NFS server does not know it by its file handle */
 #define EXIT_REMOUNTED 51 /* it was stale, and has been mounted anew */
 #define EXIT_DENIED    52 /* root may not enter it */
+#define EXIT_LOCKED    53 /* with the word "if-unlocked": another process has a lock on the volume */
 
 /* What a script is called with, after its name. */
 enum dir_arg {
@@ -35,7 +36,7 @@ enum dir_arg {
 	ARG_NAME,   /* the new one, or the snapshot's */
 	ARG_FROM,   /* the volume that is copied, or "" */
 	ARG_AT,     /* the snapshot of it */
-	ARG_HOW,    /* words: sparse thin zero in-use remains marked stale-locks */
+	ARG_HOW,    /* words: sparse thin zero in-use remains marked stale-locks if-unlocked */
 	ARG_FILE,   /* an image that is made, or a volume of another pool; or what the folder is to say of itself */
 	ARG_OBJECT, /* what that takes: see tool_file.h */
 	ARG_STORED, /* the volume's own format: "raw", "qcow2"; "": not known */

@@ -54,7 +54,7 @@ QEMU locks the files that it has open. A file server keeps a lost node's locks: 
 
 After a fence device's proof, the node's reboot or its guard's expiry, a guest that meets such locks starts without its own, and takes them once they are free. *domus guest show* and *domus check* report that meanwhile. Backups, snapshots and copies of its disks pass them too.
 After *domus node confirm-off* the guest waits for the locks, as *domus why* shows: they are the last defence if that node still runs.
-On NFS 3, QEMU may not see another node's locks, as with Linux 7.2, so prefer NFS 4.
+If that node will not return, restart the NFS 3 server's service, which frees them.
 
 # UNMOUNTED SHARES
 

@@ -100,6 +100,12 @@ mount_anew() (
 	[ -f "$trial$inside/@POOL_MARK@" ] && umount -c -l -- "$point" && mount --bind -- $trial "$point"
 )
 
+# QEMU only asks whether a file has locks, and some servers of NFS 3 deny that. They still refuse a write lock.
+is_locked() {
+	flock -n -E 53 "$1" true
+	[ $? = 53 ]
+}
+
 # Sets img, the name by which qemu-img opens $1: without locks, if the server may keep those of a lost node.
 name_image() {
 	img=$1

@@ -49,6 +49,7 @@ struct ticket {
 	uint64_t epoch;
 	enum access_mode mode;
 	char stored[8]; /* the volume's format, "raw" or "qcow2": a file of its name with another ending is not it; "": not known */
+	bool if_unlocked; /* a map fails with -ETXTBSY while another process has a lock on its file */
 	struct storage_copy copy;
 };
 

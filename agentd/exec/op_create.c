@@ -68,13 +68,46 @@ static bool read_spec(struct job *j, const struct guest *g)
 	return true;
 }
 
+/* For people, and so that the start is not overdue meanwhile: the node is not to blame. */
+static void tell_locked(struct job *j, const char *why)
+{
+	struct exec *x = j->x;
+	struct mono now = env_now(&x->conf.env);
+	struct command c = { .kind = CMD_GUEST_WAITS };
+
+	if (j->locked.us && mono_diff_us(now, j->locked) < TELL_US)
+		return;
+	j->locked = now;
+	STRCPY(c.name, j->op.guest);
+	STRCPY(c.reason, notice_store(x->conf.model->level,
+				      NOTICE(GUEST_WAITING_FOR_LOCK,
+					     model_node_name(x->conf.model, x->node), why))
+				 .text);
+	x->conf.events->report(x->conf.ctx, &c);
+}
+
 void job_mapped(void *job, const struct err *err, const char *path)
 {
 	struct job *j = job;
 
+	if (err->code == -ETXTBSY && !j->dropped) {
+		j->tickets.n--;
+		tell_locked(j, err->text);
+		job_wait_for(j, LOCKED_US);
+		return;
+	}
 	if (!err->code)
 		vec_push(&j->paths, mem_strdup(path));
 	job_called(j, err);
+}
+
+/* A node that was confirmed off by mistake still has its locks, and QEMU may not see them. */
+static bool looks_for_locks(const struct job *j, const struct spec_disk *disk, enum access_mode mode)
+{
+	const struct guest *g = model_guest(j->x->conf.model, j->op.guest);
+
+	return j->op.kind == OP_START && g && g->confirmed_off && !guard_left_locks(j->x->conf.model, g) &&
+	       mode == ACCESS_PRIVATE && !disk->readonly;
 }
 
 bool job_map_next(struct job *j, enum access_mode mode)
@@ -87,6 +120,7 @@ bool job_map_next(struct job *j, enum access_mode mode)
 	if (!disk)
 		return false;
 	t = volumes_ticket(j->x, disk->pool, disk->volume, j->op.epoch, mode);
+	t.if_unlocked = looks_for_locks(j, disk, t.mode);
 	rc = storage_map(j->x->conf.storage, &t, job_mapped, j, &err);
 	if (rc == -EBUSY)
 		job_wait(j);	/* whoever had it is just giving it back: another guest, or a copy that was given up */
@@ -179,24 +213,6 @@ int machine_slot(const struct guest *g, const char *pool, const char *volume)
 		return -1;
 	drive = spec_drive_with(spec, pool, volume);
 	return drive ? (int)drive->at.slot : -1;
-}
-
-/* For people, and so that the start is not overdue meanwhile: the node is not to blame. */
-static void tell_locked(struct job *j, const char *why)
-{
-	struct exec *x = j->x;
-	struct mono now = env_now(&x->conf.env);
-	struct command c = { .kind = CMD_GUEST_WAITS };
-
-	if (j->locked.us && mono_diff_us(now, j->locked) < TELL_US)
-		return;
-	j->locked = now;
-	STRCPY(c.name, j->op.guest);
-	STRCPY(c.reason, notice_store(x->conf.model->level,
-				      NOTICE(GUEST_WAITING_FOR_LOCK,
-					     model_node_name(x->conf.model, x->node), why))
-				 .text);
-	x->conf.events->report(x->conf.ctx, &c);
 }
 
 /*

@@ -9,6 +9,7 @@ static void started(struct model *m, struct guest *g, const struct operation *op
 		    const struct command *c)
 {
 	(void)c;
+	g->confirmed_off = false;
 	memory_release(m, &g->loading);
 	guest_volumes_found(m, g);
 	guest_happens(m, g, EV_RUNS, NOTICE(GUEST_STARTED, model_node_name(m, op->node)), NULL);

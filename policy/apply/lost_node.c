@@ -145,6 +145,7 @@ static void note_stale_locks(const struct model *m, struct guest *g, enum proof_
 {
 	const struct operation *op = model_operation(m, g->operation);
 
+	g->confirmed_off |= kind == PROOF_CONFIRMED && m->level >= 10;
 	if (kind == PROOF_CONFIRMED)
 		g->stale_locks = false;
 	else if (m->level >= 10 && kind != PROOF_EXPIRED && !(op && op->kind == OP_START))

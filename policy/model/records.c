@@ -199,6 +199,7 @@ static const struct field guest_rows[] = {
 	TEXT(187, guest, change.failed, .since = 6),
 	ROW(185, OPTION, guest, change.now, .of = &definition_record, .since = 6),
 	ROW(186, OPTION, guest, change.then, .of = &definition_record, .since = 6),
+	ROW(214, BOOL, guest, confirmed_off, .since = 10),
 	TEXT(182, guest, cpu, .since = 6),
 	ROW(188, U64, guest, defined, .since = 6),
 	ENUM(12, guest, desired, DESIRED_MAX, desired_text, ALWAYS),

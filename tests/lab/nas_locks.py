@@ -26,7 +26,11 @@ def test_a_failover_passes_the_locks_of_a_fenced_host(three):
     web = Writer(three, "web", "n1")
     before, mark = web.writes(), three.mark()
     three.node("n1").crash()
-    three.wait_event("runs without image locks", mark, 60)
+    if SHARE != "nfs3":             # there QEMU may not see the locks
+        three.wait_event("runs without image locks", mark, 60)
+    wait_for(lambda: three.guest("web")["node"] not in (None, "n1") and three.guest("web")["state"] == "running", 60, "no failover", 0.5)
+    three.ask("guest", "destroy", "web")
+    three.ask("guest", "start", "web")
     assert web.writes().first >= before.count and not [event for event in three.events(mark) if "is locked by" in event]
     other = three.others("n1", owner_of(three, "web").name)[0]
     domus(other, "guest", "migrate", "web", other.name)

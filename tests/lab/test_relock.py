@@ -3,6 +3,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import os
 import subprocess
 from pathlib import Path
@@ -60,6 +61,24 @@ def test_a_start_passes_the_locks_of_a_host_that_is_proven_off(make_lab):
     cluster.node(cluster.guest("web")["node"]).agent("restart")     # it tries at once
     wait_for(lambda: "image_locks" not in cluster.guest("web"), 60, "the guest does not take its locks", 0.1)
     assert is_locked(image)
+
+
+def test_a_start_after_a_persons_word_waits_for_a_lock_that_qemu_does_not_see(make_lab):
+    """On a local disk QEMU misses flock's lock, as it misses another host's on some servers of NFS 3."""
+    cluster = Cluster(make_lab(3))
+    cluster.form()
+    cluster.ask("volume", "create", "web", "1M")
+    cluster.ask("guest", "create", "-", "--on", "n1", stdin=bare_guest("web", "web"))
+    n1, mark = cluster.node("n1"), cluster.mark()
+    with cluster.disk("web").open() as holder:
+        fcntl.flock(holder, fcntl.LOCK_SH)
+        n1.fault("fail")
+        n1.crash()
+        cluster.wait_node("n1", "lost")
+        cluster.ask("node", "confirm-off", "n1", "--yes")
+        cluster.wait_event("is locked by another process", mark)
+        assert cluster.guest("web")["state"] == "starting" and not cluster.processes("web")
+    cluster.wait_guest("web", state="running")
 
 
 @pytest.mark.parametrize("form", ["raw", "qcow2"])

@@ -68,6 +68,11 @@ static void test_locks_outlast_a_persons_word(void **state)
 	arena_reboot(a, 2);
 	arena_open(a, WITHOUT_1, WITHOUT_1);
 	assert_false(arena_guest(a, "web1")->stale_locks);
+	assert_true(arena_guest(a, "web1")->confirmed_off);
+	arena_open(a, ALL, ALL);
+	arena_decide(a);
+	assert_int_equal(arena_done(a, "web1", OP_START, NULL), 0);
+	assert_false(arena_guest(a, "web1")->confirmed_off);
 	arena_free(a);
 }
 
