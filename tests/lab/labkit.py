@@ -28,7 +28,8 @@ __all__ = ["FETCHES_MAX", "Checker", "DomusFailed", "Fetch", "Lab", "LabError", 
 PYTHON = "/usr/bin/python3"
 # What spares the test guest's kernel time when it is emulated; panic=-1 lets a crash end without a person.
 GUEST_CMDLINE = ("console=ttyS0 quiet panic=-1 mitigations=off cryptomgr.notests no_timer_check noreplace-smp "
-                 "8250.nr_uarts=1 i8042.noaux i8042.nokbd initcall_blacklist=init_kprobe_trace")
+                 "8250.nr_uarts=1 i8042.noaux i8042.nokbd rodata=off init_on_alloc=0 initcall_blacklist=init_kprobe_trace,"
+                 "crypto_kdf108_init,init_blk_tracer,slab_sysfs_init,load_system_certificate_list,trace_eval_init,tracer_init_tracefs")
 COUNTER_MAGIC = b"DOMUSCNT"
 FETCHES_MAX = 800       # below the usual limit of open files
 

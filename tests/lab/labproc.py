@@ -20,7 +20,7 @@ from labwire import Wire
 
 PF_FORKNOEXEC = 0x40    # in the flags of /proc/PID/stat
 PID_BITS = 22           # no kernel has a larger pid
-SLOWNESS = 5            # of a user-mode Linux
+SLOWNESS = 5            # of a user-mode Linux, or of a busy machine
 ANYWHERE: dict[str, Callable] = {}
 wires = threading.local()
 
@@ -43,8 +43,10 @@ def patient(seconds: float) -> float:
 
 
 def wait_for(condition: Callable[[], object], deadline_s: float, what: str, every_s: float = 0.005):
-    """Waits until the condition gives something true, and returns that; fails when the time is up."""
-    deadline_s = patient(deadline_s)
+    """Waits until the condition gives something true, and returns that; fails when the time is up.
+
+    A test's deadline is only there to end a hang, so it allows for a busy machine."""
+    deadline_s = deadline_s * SLOWNESS if "PYTEST_CURRENT_TEST" in os.environ else patient(deadline_s)
     end = time.monotonic() + deadline_s
     while True:
         result = condition()

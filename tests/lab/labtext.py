@@ -43,7 +43,7 @@ def corosync_conf(cluster: str, nodes: int, token: int, coefficient: int, links:
     return "\n".join((
         section("totem", "version: 2", f"cluster_name: {cluster}", "transport: knet", f"token: {token}",
                 f"token_coefficient: {coefficient}", "cancel_token_hold_on_retransmit: yes", "crypto_cipher: none", "crypto_hash: none",
-                *([f"link_mode: {link_mode}"] if second else []), *(["seqno_unchanged_const: 3"] if resting else [])),
+                *([f"link_mode: {link_mode}"] if second else []), *(["seqno_unchanged_const: 1"] if resting else [])),
         section("quorum", *quorum),
         section("logging", "to_logfile: yes", "logfile: /var/log/corosync/corosync.log", "to_syslog: no",
                 "to_stderr: no", "timestamp: hires"),

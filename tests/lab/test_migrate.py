@@ -90,7 +90,7 @@ def test_a_client_does_not_notice(trip: Trip) -> None:
     """Around the ring and back while a client counts: same boot, no count lost, one process, and no connection broken."""
     cluster = trip.cluster
     before = trip.before
-    client, mark = cluster.client(every_ms=10), cluster.mark()
+    client, mark = cluster.client(every_ms=10, at_once=8), cluster.mark()
     client.wait_for_page()
     for target in (trip.target, trip.leader, trip.source):
         cluster.ask("guest", "migrate", "web1", target)
