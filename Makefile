@@ -3,6 +3,7 @@
 #
 #	make [SAN=1] [V=1]	all programs (SAN=1: with ASan and UBSan at -O0, apart, in BUILD/san)
 #	make check		install what is missing (as root), build, lint, unit tests, 500 simulated clusters, main lab tests
+#	make check-changed [SINCE=HEAD]	the unit and lab tests for what differs from that commit
 #	make check-all [PARTS="crash-points model ..."]	what check leaves out: see ALL_PARTS below
 #	make check-release [PARTS="vm ..."]	what CI leaves out; it takes hours, and continues where it stopped (tests/release)
 #	make demo [KEEP=1]	three nodes on this machine keep a guest alive
@@ -129,8 +130,10 @@ $(B)/bin/$1: $2 $$(call libs_of,$$($1.may))
 endef
 
 # $1 is the X of tests/unit/test_X.c, $2 the rooms that it links: the kit, its own, its wishes.
+# Optimizing a test takes longer than running it.
 define unit_rules
 $(B)/obj/tests/unit/test_$1.o: private OWNER := unit
+$(B)/obj/tests/unit/test_$1.o: private CFLAGS := -O0 -g
 $(B)/obj/tests/unit/test_$1.o: private PKGS = $$(call pkgs_of,$2)
 $(B)/obj/tests/unit/test_$1.o: | $(B)/include/unit
 $(B)/unit/test_$1: private LINK := $2
@@ -230,10 +233,10 @@ SIDE_BY_SIDE = $(if $(filter-out 1,$(LABS)),-n $(LABS) --dist loadfile)
 .PHONY: lab-programs
 lab-programs: all $(LAB_NEEDS)
 
-# LAB=main: those that tests/lab/main names; LAB=rest: all others; LAB=long: those in tests/lab/long.
+# LAB=main: those that tests/lab/main names; LAB=rest: all others; LAB=long: those in tests/lab/long. FILES: only these files.
 check-lab: all $(LAB_NEEDS)
 	@BUILD=$(abspath $(B)) LAB=$(LAB) $(PYTHON) -m pytest -q -p no:cacheprovider $(SIDE_BY_SIDE) \
-		--basetemp=$(abspath $(B))/pytest $(if $K,-k "$K") tests/lab
+		--basetemp=$(abspath $(B))/pytest $(if $K,-k "$K") $(or $(FILES),tests/lab)
 
 # The steps after which clang's analyzer leaves a function. Its default, with FULL=1, is 225,000.
 ANALYZER_LIMIT = $(if $(filter-out 0,$(FULL)),,-Xclang -analyzer-config -Xclang max-nodes=25000)
