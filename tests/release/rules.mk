@@ -5,7 +5,9 @@
 #	make check-sanitizers [K=word]			unit tests and lab tests with ASan and UBSan
 .PHONY: check-release check-last-release check-sanitizers check-release-tools
 
+# The programs come first, since two parts may run at a time.
 check-release: deps
+	+@$(MAKE) -s --no-print-directory lab-programs $(B)/domus-sim
 	@BUILD=$(abspath $(B)) $(PYTHON) tests/release/parts.py $(if $(filter file,$(origin PARTS)),,$(PARTS))
 
 check-last-release:

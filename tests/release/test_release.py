@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """The tools of make check-release give no better verdict than the tests do."""
 
+import os
+
 import old_tests
 import parts
 
@@ -14,7 +16,8 @@ REPORT = """<testsuites><testsuite>
 def test_a_run_continues_where_it_stopped(tmp_path, capsys):
     def run(sources):
         (tmp_path / "ran").write_text("")
-        return parts.run(commands, list(commands), tmp_path, sources), (tmp_path / "ran").read_text().split()
+        jobs = {name: parts.Job(command, sources) for name, command in commands.items()}
+        return parts.run(jobs, list(jobs), tmp_path), (tmp_path / "ran").read_text().split()
 
     commands = {name: ["sh", "-c", f"cd {tmp_path}; echo {name} >>ran; test ! -e {name}.breaks"] for name in "abc"}
     (tmp_path / "b.breaks").touch()
@@ -24,6 +27,24 @@ def test_a_run_continues_where_it_stopped(tmp_path, capsys):
     (tmp_path / "b.breaks").unlink()
     assert run("one") == (0, ["b"])
     assert run("two") == (0, ["a", "b", "c"])
+
+
+def test_a_result_outlasts_changes_that_its_part_does_not_read():
+    def due_after(changed):
+        return {name for name, part in parts.PARTS.items()
+                if parts.name_sources({changed: b"old"}, part) != parts.name_sources({changed: b"new"}, part)}
+
+    assert due_after("storage/dir.sh") == due_after("Makefile") == due_after("tests/unit/kit/certs.sh") == set(parts.PARTS)
+    for changed, due, kept in (("docs/howto.md", "nas-nfs4.2", "torture"), ("tests/lab/labkit.py", "torture", "mutants"),
+                               ("tests/sim/cover", "mutants", "xen"), ("docs/examples/web/README.md", "case-web", "model")):
+        assert due_after(changed) & {due, kept} == {due}
+
+
+def test_a_waiting_part_runs_beside_a_computing_one(tmp_path):
+    """Neither end of a pipe opens without the other."""
+    os.mkfifo(tmp_path / "pipe")
+    jobs = {lane: parts.Job(["timeout", "60", "sh", "-c", f": {end}{tmp_path}/pipe"], "one", lane) for lane, end in (("waiting", "<"), ("computing", ">"))}
+    assert parts.run(jobs, list(jobs), tmp_path) == 0
 
 
 def test_only_the_listed_failure_is_accepted():
