@@ -32,6 +32,7 @@ LOG_LINES = 60
 # These run first: at the end, each would keep one lab busy for minutes after the other has finished.
 LONG_FILES = ("test_recovery.py", "test_shares.py", "test_web.py", "test_xen.py")
 REPORTS = build_folder() / "sanitizers" / str(os.getpid())
+TIMES = build_folder() / "lab-times"
 numbers = itertools.count(1)
 os.environ.pop("DOMUS_HOST", None)      # it names a real cluster
 # Idle rings would take a fifth of the tests' CPU time. Tortures, cases, benchmarks and `domus setup` keep corosync's default.
@@ -101,11 +102,20 @@ def note_failure(item: pytest.Item, report: pytest.TestReport) -> None:
             file.write(f"{item.nodeid} ({' '.join(places[:3])})\n    {errors[:500]}\n")
 
 
+def note_time(item: pytest.Item, report: pytest.TestReport) -> None:
+    """Adds a test's seconds to TIMES when it ends. The first test of a file also pays for the lab that they share."""
+    item.stash[SECONDS] = item.stash.get(SECONDS, 0.0) + report.duration
+    if report.when == "teardown":
+        with open(TIMES, "a", encoding="utf-8") as file:
+            file.write(f"{item.stash[SECONDS]:7.1f} {item.nodeid}\n")
+
+
 @pytest.hookimpl(hookwrapper=True, tryfirst=True)
 def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
     """Saves the labs of a test that failed, before any fixture repairs them; lets fixtures see how the test went."""
     outcome = yield
     report = outcome.get_result()
+    note_time(item, report)
     if report.when == "teardown" and (found := sanitizers.take(REPORTS)):
         report.outcome, report.longrepr = "failed", f"{report.longreprtext}\n{found}"
     if not report.failed:
@@ -120,6 +130,7 @@ def pytest_runtest_makereport(item: pytest.Item) -> Iterator[None]:
 
 
 FAILED = pytest.StashKey[bool]()
+SECONDS = pytest.StashKey[float]()
 
 
 def show_logs(lab: Lab) -> None:

@@ -15,6 +15,8 @@ import debroot
 from debroot import inside, run
 
 UPDATE = "apt-get update -o Dir::Etc::SourceList=sources.list.d/domus.list -o APT::Get::List-Cleanup=0"
+# A third of the time. The hosts of `make check-install` get optimized packages.
+UNOPTIMIZED = "DEB_CFLAGS_MAINT_APPEND=-O0 DEB_CPPFLAGS_APPEND=-U_FORTIFY_SOURCE"
 # Debian's sample corosync.conf is a ring of one node, on the loopback of this script's own network.
 GUEST = """
 soon() { timeout 60 sh -c "until $1; do sleep 0.1; done"; }
@@ -54,7 +56,7 @@ def _place(tmp_path_factory):
     try:
         with ThreadPoolExecutor() as pool:
             root = pool.submit(debroot.bootstrap, place / "root", platform.freedesktop_os_release()["VERSION_CODENAME"], needed)
-            run("sh", "-c", f'{debroot.WITHOUT_SYMBOLS} packaging/build.sh deb "$0"', place)
+            run("sh", "-c", f'{debroot.WITHOUT_SYMBOLS} {UNOPTIMIZED} packaging/build.sh deb "$0"', place)
             root.result()
         (place / "root/etc/apt/sources.list.d/domus.list").write_text("deb [trusted=yes] file:/mnt ./\n")
         sh(place, UPDATE)

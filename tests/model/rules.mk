@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Models of the protocol, checked by Spin; the quick run is part of CI. See README.md in this folder.
+# Models of the protocol, checked by Spin. CI runs check-trace. See README.md in this folder.
 #	make model [QUICK=1] [M="ledger/OLD_TERM guard"]
 #	make check-trace [SEEDS=N] [FIRST=K]
 .PHONY: model model-deps check-trace
