@@ -8,7 +8,7 @@
 
 #include <stddef.h>
 
-#define DOMUS_VERSION "0.1.0"	/* of all programs; agents tell it to each other */
+#define DOMUS_VERSION "0.2.0"	/* of all programs; agents tell it to each other */
 
 /* Limits on what a client may send. */
 #define PROTO_REQUEST_MAX    ((size_t)128 * 1024)	/* bytes of a request's JSON text */
