@@ -77,14 +77,15 @@ try_files() {
 ask_server() { ask -- "$d/." && stat -f -- "$d/."; }
 is_stale() { case $(ask_server 2>&1) in *'Stale file handle') ;; *) false ;; esac; }
 
-# Sets point, source and options of the NFS mount that holds $d, without asking its server.
+# Sets point, source and options of the NFS mount that holds $d, without asking its server. The port of
+# NFS 3's mountd is left out: it changes when the server reboots.
 find_mount() {
 	inside=$(realpath -m -- "$d") point=$inside
 	until source=$(findmnt -n -C -t nfs,nfs4 -o SOURCE -M "$point"); do
 		point=${point%/*}
 		[ -n "$point" ] || return 1
 	done
-	inside=${inside#"$point"} options=$(findmnt -n -C -o OPTIONS -M "$point")
+	inside=${inside#"$point"} options=$(findmnt -n -C -o OPTIONS -M "$point" | sed 's/,mountport=[0-9]*//')
 	[ "$(findmnt -n -C -R -M "$point" | wc -l)" = 1 ]
 }
 
