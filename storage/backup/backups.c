@@ -126,9 +126,9 @@ static int check_sum(int shelf, const char *file, const char *mark, const json_t
 		     struct err *ret_err)
 {
 	const char *gmac = jsonr_str(disk, "gmac"); /* earlier releases wrote none */
+	unsigned flags = FILE_SUMS_UNCACHED | (*gmac ? FILE_SUMS_GMAC : FILE_SUMS_SHA256);
 	struct file_sums sums;
-	bool read = file_sums_read(shelf, file, *gmac ? FILE_SUMS_GMAC : FILE_SUMS_SHA256, &sums,
-				   ret_err) == 0;
+	bool read = file_sums_read(shelf, file, flags, &sums, ret_err) == 0;
 	int fd;
 
 	if (read &&
@@ -146,11 +146,13 @@ int shelf_check_file(int shelf, const char *id, const json_t *disk, bool thoroug
 		     struct err *ret_err)
 {
 	char file[PATH_MAX], mark[PATH_MAX];
-	struct stat st;
+	struct statx st;
 
 	snprintf(file, sizeof(file), "%s/%s.qcow2", id, jsonr_str(disk, "name"));
-	if (fstatat(shelf, file, &st, AT_SYMLINK_NOFOLLOW) < 0 || !S_ISREG(st.st_mode) ||
-	    (uint64_t)st.st_size != jsonr_u64(disk, "file_bytes"))
+	/* An NFS client remembers a file that it has written for up to a minute after its deletion. */
+	if (statx(shelf, file, AT_SYMLINK_NOFOLLOW | AT_STATX_FORCE_SYNC, STATX_TYPE | STATX_SIZE,
+		  &st) < 0 ||
+	    !S_ISREG(st.stx_mode) || st.stx_size != jsonr_u64(disk, "file_bytes"))
 		return err_set(ret_err, -EIO, "%s is missing, or has another size", file);
 	snprintf(mark, sizeof(mark), "%s/%s.damaged", id, jsonr_str(disk, "name"));
 	if (thorough)

@@ -198,6 +198,8 @@ int file_sums_read(int dir, const char *file, unsigned flags, struct file_sums *
 
 	if (fd < 0)
 		return err_set(ret_err, -EIO, "%s: %s", file, strerror(errno));
+	if (flags & FILE_SUMS_UNCACHED)
+		posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED);
 	h = hasher_new(fd, flags);
 	r = file_hasher_finish(h, ret);
 	close(fd);

@@ -64,6 +64,11 @@ def test_a_guest_starts_on_the_disk_that_came_back_from_smb(cluster):
     through_qemu(cluster, "db", 0, "write -P 3 1024 512")
     assert holds(cluster, "domus/db.raw", 1, 512) and holds(cluster, "domus/db.raw", 3, 1024)
     assert holds(cluster, "domus/db-replaced.raw", 2, 512) and holds(cluster, "domus/db-replaced.raw", 0, 1024)
+
+    # n1 has just read the backup, and Samba does not tell it of a change on the server.
+    [file] = (cluster.lab.folder / "srv/backup/db").glob("*/disk0.qcow2")
+    file.write_bytes(file.read_bytes()[:-6] + b"damage")
+    assert "damaged" in refusal(lambda: domus(n1, "backup", "verify", "db")).text
     cluster.ask("backup", "delete", "db", cluster.guest("db")["backups"]["last"])
     assert not list((cluster.lab.folder / "srv/backup/db").iterdir())
 
