@@ -139,7 +139,7 @@ def ask_agent(request: str, timeout_s: float) -> str:
 STREAMS = {"run": run, "connect": connect}
 CALLS = {
     **labproc.ANYWHERE, **{name: getattr(os, name) for name in (
-        "getpid", "listdir", "readlink", "mkdir", "rmdir", "unlink", "rename", "link", "symlink", "chmod", "lchown", "truncate", "sync")},
+        "getpid", "listdir", "readlink", "mkdir", "mknod", "rmdir", "unlink", "rename", "link", "symlink", "chmod", "lchown", "truncate", "sync")},
     "ask_agent": ask_agent, "start": start, "processes": processes, "lstat": lstat, "survey": survey, "time": time.time,
     "set_time": lambda seconds: time.clock_settime(time.CLOCK_REALTIME, time.time() + seconds),
     "statvfs": lambda path: {name: getattr(os.statvfs(path), name) for name in STATVFS},

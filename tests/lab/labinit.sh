@@ -21,7 +21,7 @@ for directory in /usr /etc "$build/bin"; do
 done
 mkdir -p /usr/lib/modules
 ln -s "$modules"/* /usr/lib/modules/
-modprobe -a unix_diag bridge tun loop
+modprobe -a unix_diag bridge tun loop fuse
 
 mount -t sysfs lab /sys
 mount -t cgroup2 lab /sys/fs/cgroup

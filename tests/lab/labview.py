@@ -75,6 +75,9 @@ class View(Operations):
     def mkdir(self, path, mode):
         self.at("mkdir", path, mode)
 
+    def mknod(self, path, mode, dev):
+        self.at("mknod", path, mode, dev)
+
     def rmdir(self, path):
         self.at("rmdir", path)
 

@@ -397,7 +397,7 @@ def test_a_node_without_the_share(cluster, nas):
     n3.agent("restart")
     try:
         wait_for(lambda: cluster.ask("repository", "show", "nas")["missing_on"] == ["n3"], 60, "n3 does not miss it", 0.2)
-        assert any("repository nas is missing on n3" in alarm for alarm in cluster.ask("status")["alarms"])
+        wait_for(lambda: any("repository nas is missing on n3" in alarm for alarm in cluster.ask("status")["alarms"]), 60, "no alarm", 0.2)
         cluster.settle()
         assert "mount the share" in refusal(lambda: domus(n3, "repository", "create", "nas", "/srv/nas")).text
         [backup] = domus(n3, "backup", "list", "far")
