@@ -127,6 +127,7 @@ An unresponsive peer (after a cut cable, for example) is detected in three ways:
 the last pass, in which the guest is paused, plus the token of a ring that is slower than _fast_; and *cancel_send*. QEMU sends the last pass with its main lock held and then
 accepts no command but *yank*, which its monitor thread executes. This driver yanks first, and cancels only
 0.3 seconds later: a *migrate_cancel* at the start of the last pass can make QEMU 7.2 abort at the guest's next write.
+A mirror that fails is paused, and cancelled later: if it ends by itself during a migration, QEMU 7.2 may refuse all further mirrors.
 
 The target listens at one TCP port from 61000 to 61099, the same on each link of the ring. A firewall between the nodes must allow these
 ports. The source tries the links that work first, each for 3 seconds.

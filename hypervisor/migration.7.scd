@@ -60,6 +60,10 @@ The source files are removed afterwards. A linked clone becomes a full clone.
 
 Volumes with snapshots or linked clones cannot be moved, nor can ISOs that other guests also use.
 
+# KNOWN FAULTS
+
+Two faults were each seen once with QEMU 7.2, and hundreds of replays did not reproduce them. After a silent network cut and a cancel, a source did not resume within a minute, and the guest was restarted. On an overloaded host, a source exited without a message when a storage migration was reset.
+
 # SEE ALSO
 
 *domus*(8), *domus-guest*(5), *domus-rules*(5), *domus-cluster*(7), *domus-hypervisor*(7), *domus-storage*(7)

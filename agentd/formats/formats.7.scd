@@ -81,7 +81,7 @@ It takes about 2 GiB of memory, and 1 GiB in /var/lib/domus. Its results need te
 
 - The guest must have been shut down cleanly, and have one operating system on unencrypted disks.
 - Its NICs may get other names, so check its network configuration. At its first boot, a script of virt-v2v tries to install qemu-guest-agent.
-- For Windows, virt-v2v needs rhsrvany.exe in /usr/share/virt-tools, which Debian 12 does not package, and the drivers as /usr/share/virtio-win/virtio-win.iso. No conversion of Windows has been tested.
+- For Windows, virt-v2v needs rhsrvany.exe in /usr/share/virt-tools, which Debian 12 does not package, and the drivers as /usr/share/virtio-win/virtio-win.iso.
 
 # FORMATS
 

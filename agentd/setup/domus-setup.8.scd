@@ -31,6 +31,8 @@ A node is named after its host, so give each host its own name first. A firewall
 *--address* _IP_[,_IP_]
 	This host's addresses in the ring, one for each link. Every later host needs an address in each of these networks. Default: the default route's network and one more; a joining host uses the addresses by which it reaches the others.
 
+	knet 1.25 can report a repaired link as up before it sends on it. Before you unplug the other cable, look for "has 2 active links" in corosync's log on each host.
+
 	To drop the second link later, delete the lines *ring1\_addr* from corosync.conf on all hosts, and run *corosync-cfgtool -R*.
 
 *--timing* *steady*|*fast*

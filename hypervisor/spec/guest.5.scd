@@ -184,7 +184,7 @@ Guests name their NICs by PCI address, so each device keeps its address. Domus r
 
 A new disk at the list position of a removed disk inherits its address, so the guest numbers its disks as before. This applies to a stopped guest, to *--later* and to *domus apply*. A hot-plugged disk gets a free address.
 
-A device on a *port* can be hot-unplugged. A guest starts with eight empty ports, unless *ports* sets the total number. When all ports are in use, a new device waits for the next start, which adds more.
+A device on a *port* can be hot-unplugged. A guest starts with eight empty ports, unless *ports* sets the total number. When all ports are in use, a new device waits for the next start, which adds more. Fewer ports shorten a guest's boot, and its pause in a migration.
 
 A file that has only the keys of the first release keeps that release's *address* on the main bus for each device. These keys are name, uuid, memory_mib, vcpus, cpu, kernel, initrd, cmdline, vnc, guest_agent, resources
 and the keys for stops and restarts; pool, volume and readonly; bridge and mac. Such a device is removed only at the next start, and a NIC's link is down until then.
@@ -208,7 +208,7 @@ Without KVM only the timers change. On a host kernel built without CONFIG_KVM_HY
 
 # FAST I/O
 
-A backup, two disk moves and the guard's freeze have been run with these keys, under nested KVM with QEMU 10.0 and Linux 6.1. Their gain has not been measured. Xen has none of them.
+Xen has none of these keys.
 
 *iothread=on*
 	A virtio or scsi disk gets its own thread, instead of QEMU's main thread. *The key has no effect with QEMU before 9.0*, as on Debian 12: QEMU 7.2 aborts when a backup of such a disk begins under load. A scsi disk with the key moves to another pool only while its guest is stopped.

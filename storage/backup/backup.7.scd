@@ -48,6 +48,8 @@ After a stop or a crash, for a stopped guest, and under Xen, Domus verifies the 
 
 A disk is copied in full when it is new or has grown, when the guest has a new name, with *--full*, and when a chain has 32 backups (7 for a schedule or job). Without a bitmap it is also copied in full if the previous backup belongs to another guest or cluster, or if its chain is from an earlier release or damaged. Zeroes and holes take no space. Use *--full* for a backup that must not depend on older ones.
 
+A full backup is hashed while it is written if it is uncompressed, and at least 7/8 of the space of the disk's file holds data. Any other, and that of a block device, is read back for its SHA-256.
+
 *backup delete* deletes a backup with the incremental ones up to the guest's next stop; these name it in their key *full*, and *--dry-run* lists them. One of these cannot be deleted alone. Later backups stay usable. The files that they need stay too, so space is freed only when the rest of the chain is deleted. To free it now, create a backup with *--full*, and delete all before it.
 
 *--compress*, or a job's *compress=yes*, compresses each block with zstd, which takes up to one CPU for each disk. A chain may mix compressed and uncompressed backups; *backup show* tells which one is. *backup schedule* does not compress.

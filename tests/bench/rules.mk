@@ -3,6 +3,15 @@
 BENCHES += bench-agent bench-ledger bench-state bench-policy bench-storage bench-mapping bench-scale
 .PHONY: bench-agent bench-ledger bench-state bench-policy bench-storage bench-mapping bench-scale
 
+#	make measurements	writes the results in BUILD/figures into docs/measurements.md
+.PHONY: measurements check-measurements
+measurements:
+	@BUILD=$(abspath $(B)) $(PYTHON) tests/bench/measurements.py
+
+lint: check-measurements
+check-measurements:
+	@$(PYTHON) -m pytest -q -p no:cacheprovider tests/bench/test_measurements.py
+
 # Not installed. What the benchmarks load the ring, the agents and the ledger with.
 PROGRAMS += domus-bench-order domus-bench-clients domus-bench-engine domus-bench-state domus-bench-policy domus-bench-storage
 domus-bench-order.main := tests/bench/order.c

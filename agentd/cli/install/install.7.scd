@@ -110,8 +110,6 @@ any other     no               OEMDRV  its own name      no
 
 Domus also boots the kernel for *--netboot* and *--kernel-args*. The installer then uses the serial console, and Secure Boot has to stay off until the end.
 
-The tests run cloud-init up to a login, and Debian's installer up to its choice of a mirror. No real installer has been run with the other kinds.
-
 # THE GUEST AGENT
 
 Jobs and consistent backups, snapshots and clones need the QEMU guest agent. Each guest gets its port, except under Xen or with *guest_agent=off*.
@@ -121,8 +119,6 @@ A cloud image installs qemu-guest-agent from its own package mirror, unless it h
 The command warns if the guest has no agent at its end. Such a guest runs, but is shown as "not ready", and raises the alert _guest-not-ready_.
 
 # WINDOWS
-
-Windows has never been run under Domus. The tests compare the virtual hardware with what virt-install chooses, and use a stand-in for the ISO. The answer file is checked only as XML, and no guest has run with the Hyper-V flags.
 
 The guest gets *hyperv* (*domus-guest*(5)). Domus answers the ISO's "Press any key": it presses x twice a second until the guest has read 32 MiB or written to its disk, for at most five minutes. Under Xen, use *domus guest send-key*.
 
