@@ -12,7 +12,7 @@
 enum file_sums_flag {
 	FILE_SUMS_SHA256 = 1,
 	FILE_SUMS_GMAC = 2,
-	FILE_SUMS_SYNC = 4, /* the file is on its disk afterwards */
+	FILE_SUMS_SYNC = 4,     /* the file is on its disk afterwards */
 	FILE_SUMS_UNCACHED = 8, /* file_sums_read reads the disk, not what this host remembers */
 };
 
