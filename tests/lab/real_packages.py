@@ -15,7 +15,7 @@ import debroot
 from debroot import inside, run
 
 UPDATE = "apt-get update -o Dir::Etc::SourceList=sources.list.d/domus.list -o APT::Get::List-Cleanup=0"
-# A third of the time. The hosts of `make check-install` get optimized packages.
+# The compiler takes a third of its time. The hosts of `make check-install` get optimized packages.
 UNOPTIMIZED = "DEB_CFLAGS_MAINT_APPEND=-O0 DEB_CPPFLAGS_APPEND=-U_FORTIFY_SOURCE"
 # Debian's sample corosync.conf is a ring of one node, on the loopback of this script's own network.
 GUEST = """
